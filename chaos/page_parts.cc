@@ -18,25 +18,30 @@ body{margin:0 auto;padding:1.5rem 1rem 3rem;max-width:64rem;background:var(--pag
 font:16px/1.5 system-ui,sans-serif}
 h1{font-size:1.5rem;line-height:1.25;margin:0 0 .25rem;overflow-wrap:anywhere}
 h2{font-size:1.1rem;margin:2rem 0 .5rem}
-p{margin:.25rem 0}
+p,ul{margin:.25rem 0}li{overflow-wrap:anywhere}
 .dim{color:var(--dim)}
-.sum{font-size:1.1rem;font-weight:600}.bad{color:var(--bad)}.good{color:var(--good)}
+.sum{font-size:1.1rem;font-weight:600;overflow-wrap:anywhere}
+.bad{color:var(--bad)}.good{color:var(--good)}
 .card{background:var(--card);border-left:4px solid var(--bad);padding:.75rem 1rem;margin:.75rem 0;
 overflow-wrap:anywhere;break-inside:avoid}
 .card.ok{border-color:var(--line)}
 code{font:.92em ui-monospace,monospace}
 figure{margin:1.25rem 0;break-inside:avoid}
-figcaption{font-size:.9rem;font-weight:600;margin-bottom:.25rem}
+figcaption{font-size:.9rem;font-weight:600;margin-bottom:.6rem}
 .plot{position:relative;border:1px solid var(--line);border-width:0 0 1px 1px;height:9rem}
 .plot svg{position:absolute;inset:0;width:100%;height:100%}
 .plot path{fill:none;stroke:var(--curve);stroke-width:1.5;vector-effect:non-scaling-stroke}
-.plot rect{fill:var(--bad);opacity:.18}
-.top{position:absolute;left:.35rem;top:0;font-size:.8rem;color:var(--dim)}
+.plot rect{fill:var(--dim);opacity:.22}
+.plot line{stroke:var(--bad);stroke-width:2;stroke-dasharray:4 3;vector-effect:non-scaling-stroke}
+.timeline{margin:0 1rem 0 2.75rem}
+.level{position:absolute;left:0;right:0;border-top:1px solid var(--line)}
+.level span{position:absolute;right:100%;top:-.65rem;padding-right:.35rem}
+.level,.axis{font-size:.8rem;color:var(--dim)}
 .marks{position:relative;height:1.4rem;font-size:.75rem}
 .marks span{position:absolute;transform:translateX(-50%);min-width:1.2rem;text-align:center;
 border-radius:.6rem;background:var(--dim);color:var(--page)}
 .marks .f{background:var(--bad)}
-.axis{display:flex;justify-content:space-between;font-size:.8rem;color:var(--dim)}
+.axis{position:relative;height:1.5rem}.axis span{position:absolute;transform:translateX(-50%)}
 table{border-collapse:collapse;width:100%;font-size:.92rem}
 th,td{text-align:left;padding:.3rem .75rem .3rem 0;border-bottom:1px solid var(--line);
 vertical-align:top;overflow-wrap:anywhere}

@@ -2,30 +2,24 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <iterator>
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <vector>
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
-#include "base/printable.h"
+#include "absl/strings/strip.h"
 #include "chaos/finding.h"
 #include "chaos/page_parts.h"
+#include "chaos/results/result_line.h"
+#include "chaos/results/timeline_html.h"
 #include "chaos/verdict_json.h"
 
 namespace quorate::chaos {
 namespace {
 
 using nlohmann::json;
-
-constexpr int kHeight = 100;      // of a chart, in its own units
-constexpr size_t kMaxMarks = 99;  // failures on the chart; the table has them all
-
-std::string TimeOf(int64_t ms) {
-  return absl::StrFormat("%d:%02d", std::max<int64_t>(ms, 0) / 60'000,
-                         std::max<int64_t>(ms, 0) / 1000 % 60);
-}
 
 // One column of the verdict's seconds.
 std::vector<int64_t> Column(const json& verdict, size_t index) {
@@ -34,76 +28,97 @@ std::vector<int64_t> Column(const json& verdict, size_t index) {
   return values;
 }
 
-std::string Curve(const std::vector<int64_t>& values, int64_t highest) {
-  std::string path;
-  for (size_t i = 0; i < values.size(); ++i) {
-    const double height = static_cast<double>(values[i]) * kHeight /
-                          static_cast<double>(std::max<int64_t>(highest, 1));
-    absl::StrAppendFormat(&path, "%c%d %.1f", i == 0 ? 'M' : 'L', i, kHeight - height);
+// `text`: the field that describes an element of `list`.
+std::vector<TimelineMark> MarksOf(const json& list, const char* text) {
+  std::vector<TimelineMark> marks;
+  for (const json& one : list) {
+    const int64_t at = one.value("at_ms", int64_t{0});
+    marks.push_back({one.value(text, ""), at, one.value("until_ms", at)});
   }
-  return absl::StrFormat("<path d=\"%s\"/>", path);
+  return marks;
 }
 
 class Page {
  public:
-  Page(const json& verdict, const std::string& subject) : verdict_(verdict), subject_(subject) {
-    seconds_ = static_cast<int64_t>(verdict["seconds"]["rows"].size());
-  }
+  Page(const std::string& verdict, const std::string& subject)
+      : text_(verdict), verdict_(json::parse(verdict)), subject_(subject) {}
 
-  std::string Make(const Coverage& coverage) {
-    const int64_t open = std::count_if(verdict_["findings"].begin(), verdict_["findings"].end(),
-                                       [](const json& one) { return !one.contains("accepted"); });
-    page_ = PageHead(subject_ + " under failures");
-    absl::StrAppendFormat(
-        &page_,
-        "<h1><code>%s</code> under failures</h1>"
-        "<p class=\"sum %s\">%s</p>"
-        "<p class=\"dim\">%s, in %s.</p>",
-        Escaped(subject_),
-        open > 0                                                      ? "bad"
-        : coverage.covers_results && !verdict_.contains("not_judged") ? "good"
-                                                                      : "",
-        open == 0 ? Escaped(verdict_.value("not_judged", "No finding")) : Counted(open, "finding"),
-        TrafficText(verdict_.value("clients", int64_t{0}),
-                    verdict_.value("records_written", int64_t{0}),
-                    verdict_.value("steps_happened", verdict_["events"].size())),
-        TimeOf(seconds_ * 1000));
-    for (const std::string& line : coverage.Lines())
-      page_ += "<p class=\"dim\">" + Escaped(line) + "</p>";
-    for (const json& finding : verdict_["findings"]) AddFinding(finding);
+  std::string Make() {
+    const Coverage coverage = CoverageIn(text_);
+    const TestOutcome outcome = OutcomeOfVerdict(text_);
+    page_ = PageHead(subject_ + " under faults");
+    AddHeading(outcome == TestOutcome::kFailed                              ? "bad"
+               : outcome == TestOutcome::kPassed && coverage.covers_results ? "good"
+                                                                            : "",
+               ResultLineOfVerdict(text_));
+    int number = 0;
+    for (const json& finding : verdict_["findings"]) AddFinding(finding, ++number);
     if (!verdict_["notes"].empty()) {
-      page_ += "<h2>May be as it was meant</h2>";
-      for (const json& note : verdict_["notes"]) AddFinding(note, /*is_note=*/true);
+      page_ += "<h2>Notes: these may be intended</h2>";
+      for (const json& note : verdict_["notes"]) AddFinding(note, /*number=*/0);
     }
-    if (seconds_ > 1) AddTimeline();
-    AddFailures();
-    return page_ + "</body></html>\n";
+    AddList("The test looked for violations of these properties", coverage.checked);
+    AddList("Not checked", coverage.not_checked);
+    return WithTimeline();
   }
 
   std::string MakeSoFar(const std::string& progress) {
     page_ =
-        absl::StrReplaceAll(PageHead(subject_ + " under failures"),
+        absl::StrReplaceAll(PageHead(subject_ + " under faults"),
                             {{"</head>", "<meta http-equiv=\"refresh\" content=\"3\"></head>"}});
-    absl::StrAppendFormat(
-        &page_, "<h1><code>%s</code> under failures</h1><p class=\"sum\">No verdict yet: %s</p>",
-        Escaped(subject_), Escaped(progress));
-    if (seconds_ > 1) AddTimeline();
-    AddFailures();
-    return page_ + "</body></html>\n";
+    AddHeading("", "No verdict yet: " + progress);
+    return WithTimeline();
   }
 
  private:
-  void AddFinding(const json& finding, bool is_note = false) {
+  // A run has the steps of its plan. Otherwise, the faults are those that the proxy saw.
+  bool has_plan() const { return verdict_.contains("steps"); }
+  const json& faults() const { return verdict_[has_plan() ? "steps" : "events"]; }
+
+  void AddHeading(const char* tone, const std::string& result) {
+    absl::StrAppendFormat(&page_, "<h1><code>%s</code> under faults</h1><p class=\"sum %s\">%s</p>",
+                          Escaped(subject_), tone, Escaped(result));
+  }
+
+  void AddList(const char* heading, const std::vector<std::string>& items) {
+    if (items.empty()) return;
+    absl::StrAppendFormat(&page_, "<h2>%s</h2><ul>", heading);
+    for (const std::string& item : items) page_ += "<li>" + Escaped(item) + "</li>";
+    page_ += "</ul>";
+  }
+
+  // The step of the plan that caused the event beside the finding; nullopt if none is known.
+  std::optional<size_t> StepBeside(const json& finding) const {
+    constexpr int64_t kLeadMs = 1000;  // as in FailureBeside
+    std::optional<size_t> found;
+    for (size_t i = 0; has_plan() && i < faults().size(); ++i) {
+      const json& step = faults()[i];
+      if (std::ranges::count(step["events"], json(finding.value("beside", ""))) > 0 &&
+          (!found || step["at_ms"] <= finding.value("at_ms", int64_t{0}) + kLeadMs))
+        found = i;
+    }
+    return found;
+  }
+
+  // `number` is 0 for a note.
+  void AddFinding(const json& finding, int number) {
     const std::string accepted = finding.value("accepted", "");
     const std::string advice = finding.value("advice", "");
-    absl::StrAppendFormat(&page_, "<div class=\"card%s\"><p>%s</p>",
-                          accepted.empty() && !is_note ? "" : " ok",
-                          Escaped(finding.value("text", "")));
+    const std::optional<size_t> step = StepBeside(finding);
+    std::string text = finding.value("text", "");
+    if (step) text = std::string(absl::StripSuffix(text, ", after: " + finding.value("beside", "")));
+    absl::StrAppendFormat(&page_, "<div class=\"card%s\"><p>%s%s</p>",
+                          accepted.empty() && number > 0 ? "" : " ok",
+                          number > 0 ? absl::StrFormat("<b>Finding %d.</b> ", number) : "",
+                          Escaped(text));
+    if (step) {
+      absl::StrAppendFormat(&page_, "<p class=\"dim\">After fault %d: %s</p>", *step + 1,
+                            Escaped(faults()[*step].value("title", "")));
+    }
     if (!accepted.empty()) {
       absl::StrAppendFormat(&page_, "<p class=\"dim\">Accepted: %s</p>", Escaped(accepted));
     } else if (!advice.empty()) {
-      absl::StrAppendFormat(&page_, "<p><b>What avoids it:</b> <code>%s</code></p>",
-                            Escaped(advice));
+      absl::StrAppendFormat(&page_, "<p><b>How to avoid it:</b> %s</p>", Escaped(advice));
     } else {
       page_ +=
           "<p>Its settings were correct: the library, or the cluster, broke its guarantee.</p>";
@@ -111,82 +126,45 @@ class Page {
     page_ += "</div>";
   }
 
-  // Where a moment lies on the charts, in percent.
-  double PlaceOf(const json& one) const {
-    const double at = one.value("at_ms", int64_t{0}) / 1000.0;
-    return std::clamp(at * 100 / static_cast<double>(seconds_ - 1), 0.0, 100.0);
-  }
-
-  void AddMarks(const json& list, const char* kind) {
-    page_ += "<div class=\"marks\">";
-    for (size_t i = 0; i < std::min(list.size(), kMaxMarks); ++i) {
-      absl::StrAppendFormat(
-          &page_, "<span class=\"%s\" style=\"left:%.1f%%\" title=\"%s\">%d</span>", kind,
-          PlaceOf(list[i]), Escaped(list[i].value("what", list[i].value("text", ""))), i + 1);
-    }
-    page_ += "</div>";
-  }
-
-  // One for each failure, from its first stroke to its last, and wide enough to be seen.
-  std::string Bands() const {
-    std::string bands;
-    const json& events = verdict_["events"];
-    for (size_t i = 0; i < std::min(events.size(), kMaxMarks); ++i) {
-      const double at = events[i].value("at_ms", int64_t{0}) / 1000.0;
-      const double until = events[i].value("until_ms", int64_t{0}) / 1000.0;
-      absl::StrAppendFormat(
-          &bands, "<rect x=\"%.1f\" width=\"%.2f\" height=\"%d\"><title>%s</title></rect>", at,
-          std::max(until - at, static_cast<double>(seconds_) / 200), kHeight,
-          Escaped(events[i].value("what", "")));
-    }
-    return bands;
-  }
-
-  void AddPlot(const char* caption, const std::vector<int64_t>& values, const char* unit) {
-    const int64_t highest = *std::max_element(values.begin(), values.end());
-    absl::StrAppendFormat(
-        &page_,
-        "<figure><figcaption>%s</figcaption><div class=\"plot\"><svg viewBox=\"0 0 %d %d\" "
-        "preserveAspectRatio=\"none\" aria-hidden=\"true\">%s</svg><span class=\"top\">%d%s</span>"
-        "</div><div class=\"axis\"><span>0:00</span><span>%s</span><span>%s</span></div></figure>",
-        caption, seconds_ - 1, kHeight, Bands() + Curve(values, highest), highest, unit,
-        TimeOf((seconds_ - 1) * 500), TimeOf((seconds_ - 1) * 1000));
-  }
-
-  void AddTimeline() {
-    page_ += "<h2>What happened when</h2><p class=\"dim\">Failures, as numbered below</p>";
-    AddMarks(verdict_["events"], "e");
-    const char* const captions[] = {"Records written per second", "Records read per second",
-                                    "Slowest produce response"};
-    for (size_t i = 0; i < std::size(captions); ++i) {
-      AddPlot(captions[i], Column(verdict_, i), i == 2 ? " ms" : "");
+  // Ends the page.
+  std::string WithTimeline() {
+    if (verdict_["seconds"]["rows"].size() > 1) {
+      page_ += "<h2>Timeline</h2>" +
+               TimelineHtml({{"Records written per second", Column(verdict_, 0)},
+                             {"Records read per second", Column(verdict_, 1)},
+                             {"Slowest produce response, in ms", Column(verdict_, 2)}},
+                            MarksOf(faults(), has_plan() ? "title" : "what"),
+                            MarksOf(verdict_["findings"], "text"));
     }
     if (const auto silence = verdict_.find("silence");
         silence != verdict_.end() && silence->is_string()) {
       absl::StrAppendFormat(&page_, "<p>The longest silence: %s.</p>",
                             Escaped(silence->get<std::string>()));
     }
-    if (verdict_["findings"].empty()) return;
-    page_ += "<p class=\"dim\">Findings, in the order above</p>";
-    AddMarks(verdict_["findings"], "f");
+    AddFaults();
+    return page_ + "</body></html>\n";
   }
 
-  void AddFailures() {
-    if (verdict_["events"].empty()) return;
-    page_ += "<h2>Failures</h2><table><tr><th>No.</th><th>At</th><th>What</th><th>Times</th></tr>";
-    for (size_t i = 0; i < verdict_["events"].size(); ++i) {
-      const json& event = verdict_["events"][i];
-      absl::StrAppendFormat(&page_,
-                            "<tr><td>%d</td><td>%s</td><td><code>%s</code></td><td>%d</td></tr>",
-                            i + 1, TimeOf(event.value("at_ms", int64_t{0})),
-                            Escaped(event.value("what", "")), event.value("times", int64_t{1}));
+  void AddFaults() {
+    if (faults().empty()) return;
+    absl::StrAppendFormat(
+        &page_, "<h2>Faults</h2><table><tr><th>No.</th><th>At</th><th>Fault</th><th>%s</th></tr>",
+        has_plan() ? "Line of the plan" : "Times");
+    int number = 0;
+    for (const json& fault : faults()) {
+      absl::StrAppendFormat(
+          &page_, "<tr><td>%d</td><td>%s</td><td>%s</td><td>%s</td></tr>", ++number,
+          MinutesText(fault.value("at_ms", int64_t{0})),
+          Escaped(fault.value(has_plan() ? "title" : "what", "")),
+          has_plan() ? "<code class=\"dim\">" + Escaped(fault.value("line", "")) + "</code>"
+                     : std::to_string(fault.value("times", int64_t{1})));
     }
     page_ += "</table>";
   }
 
-  const json& verdict_;
+  const std::string& text_;
+  const json verdict_;
   const std::string& subject_;
-  int64_t seconds_ = 0;
   std::string page_;
 };
 
@@ -198,21 +176,13 @@ std::string AdviceText(const std::string& advice) {
              : advice;
 }
 
-std::string TrafficText(int64_t clients, int64_t records, size_t failures) {
-  return absl::StrFormat("%s, %s written, %s", Counted(clients, "client"),
-                         Counted(records, "different record"),
-                         Counted(static_cast<int64_t>(failures), "failure"));
-}
-
 std::string HtmlReport(const std::string& verdict, const std::string& subject) {
-  const json parsed = json::parse(verdict);
-  return Page(parsed, subject).Make(CoverageIn(verdict));
+  return Page(verdict, subject).Make();
 }
 
 std::string HtmlReportSoFar(const std::string& timeline, const std::string& subject,
                             const std::string& progress) {
-  const json parsed = json::parse(timeline);
-  return Page(parsed, subject).MakeSoFar(progress);
+  return Page(timeline, subject).MakeSoFar(progress);
 }
 
 std::string JunitOutput(const Coverage& coverage) {

@@ -5,8 +5,6 @@
 // Pure.
 #pragma once
 
-#include <cstddef>
-#include <cstdint>
 #include <string>
 
 #include "chaos/results/coverage.h"
@@ -15,9 +13,6 @@ namespace quorate::chaos {
 
 // A finding's advice, as people read it; without one, whose fault it is.
 std::string AdviceText(const std::string& advice);
-
-// "2 clients, 5 different records written, 1 failure"
-std::string TrafficText(int64_t clients, int64_t records, size_t failures);
 
 // One page without outside resources: the findings, and what happened second by second. `subject`
 // is what was judged.

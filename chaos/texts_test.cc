@@ -124,12 +124,25 @@ TEST(HtmlReport, ShowsUsersTextAsText) {
   const std::string page = HtmlReport(Verdict().dump(), "./app <x>");
   EXPECT_NE(page.find("&lt;b&gt;billing-1&lt;/b&gt; sent 2"), std::string::npos);
   EXPECT_EQ(page.find("<b>billing-1"), std::string::npos);
-  EXPECT_NE(page.find("2 findings"), std::string::npos);
-  EXPECT_NE(page.find("1 client, 5 different records written, 1 failure, in 0:03"),
+  EXPECT_NE(page.find("FAILED: 2 findings; 1 client, 5 distinct records written, 1 fault injected"),
             std::string::npos);
   EXPECT_NE(page.find("kill node 1"), std::string::npos);
   EXPECT_NE(page.find("left:75.0%"), std::string::npos);  // 1.5 s of 2
   EXPECT_EQ(page.find("http"), std::string::npos) << "it needs nothing from elsewhere";
+}
+
+TEST(HtmlReport, MarksDoNotHideEachOtherAndStandAboveTheCharts) {
+  json verdict = Verdict();
+  verdict["events"].push_back({{"what", "near"}, {"at_ms", 1520}});
+  verdict["events"].push_back({{"what", "far"}, {"at_ms", 2000}});
+  const std::string page = HtmlReport(verdict.dump(), "app");
+  EXPECT_NE(page.find("title=\"far\">3</span></div><div class=\"marks\"><span class=\"e\" "
+                      "style=\"left:76.0%\" title=\"near\">2<"),
+            std::string::npos)
+      << page;
+  EXPECT_LT(page.find("<span class=\"f\""), page.find("<figure>"));
+  for (const char* tick : {"<span>0<", "<span>3<", "<span>6<", ">0:01</span>"})
+    EXPECT_NE(page.find(tick), std::string::npos) << tick;
 }
 
 TEST(HtmlReport, HasABandForEachFailureAndNoVerdictWhileItGrows) {

@@ -77,6 +77,7 @@ std::string VerdictJson(const Evidence& evidence, const Verdict& judged, MonoTim
       {"records_not_judged", evidence.forgotten + judged.not_judged},
       {"records_pending", judged.pending},
       {"events", EventsOf(evidence)},
+      {"duration_ms", evidence.timeline.empty() ? 0 : Ms(now - evidence.begin)},
       {"seconds", {{"columns", {"written", "read", "slowest_ms"}}, {"rows", seconds}}}};
   return verdict.dump(2, ' ', false, json::error_handler_t::replace) + "\n";
 }

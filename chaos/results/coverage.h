@@ -22,7 +22,7 @@ struct Coverage {
   bool covers_results = true;            // results were compared with inputs
   std::string unproven = {};             // else what is unproven, and the options that prove it
 
-  // "checked: ...", and "not checked: ..." for each property.
+  // "checked for violations of: ...", and "not checked: ..." for each property.
   std::vector<std::string> Lines() const;
 };
 

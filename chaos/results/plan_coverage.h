@@ -5,6 +5,7 @@
 // Pure.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -16,11 +17,13 @@ struct StepReport {
   std::string skipped;             // why it was left out; empty: it was carried out
   std::vector<std::string> rules;  // that it added; it happened if one of them matched a request
   bool is_failure = true;          // a backlog only prepares one
+  std::string title = {};          // in plain words, if the plan has them
+  int64_t ago_ms = 0;              // from its start to the verdict, or a little more
 };
 
-// Returns `verdict` (verdict_json.h) with `steps_happened`, and with the other steps under
-// `not_checked`. With neither a finding nor a failure that happened, it also gets `not_judged`;
-// likewise with a `shortfall` of inputs (service/input_pace.h).
+// Returns `verdict` (verdict_json.h) with the steps that happened as `steps`, their number as
+// `steps_happened`, and the others under `not_checked`. With neither a finding nor a failure that
+// happened, it also gets `not_judged`; likewise with a `shortfall` of inputs (service/input_pace.h).
 std::string WithPlanCoverage(const std::string& verdict, const std::vector<StepReport>& steps,
                              const std::string& shortfall = "");
 

@@ -13,13 +13,13 @@
 #include <optional>
 #include <utility>
 
-#include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "base/posix/posix_blocking_pool.h"
 #include "base/status_macros.h"
 #include "chaos/runner/chaos_control.h"
+#include "chaos/runner/output_lines.h"
 #include "chaos/service/service_options.h"
 
 namespace quorate {
@@ -28,7 +28,7 @@ namespace {
 constexpr int kProgramExitTimeoutMs = 15'000;
 constexpr int kSetupTimeoutMs = 600'000;
 constexpr Micros kStartPause = std::chrono::seconds(1);
-constexpr size_t kLongestLine = 1000;
+constexpr size_t kLongestLine = 1000;  // in a message
 // A program that fails at its first record gets that again so much later: its group waits for the
 // member that died, 45 s in most libraries.
 constexpr Micros kNextFailure = std::chrono::seconds(75);
@@ -72,7 +72,7 @@ std::string ShortNameOf(const std::vector<std::string>& program) {
 // Passes on to standard error what a program says, and remembers its last line.
 class ChaosProgram::Output {
  public:
-  static absl::StatusOr<std::unique_ptr<Output>> Open() {
+  static absl::StatusOr<std::unique_ptr<Output>> Open(const std::string& prefix, bool is_shown) {
     int said[2];
     int stop[2];
     if (pipe2(said, O_CLOEXEC) != 0)
@@ -82,7 +82,7 @@ class ChaosProgram::Output {
       close(said[1]);
       return absl::InternalError("cannot create a pipe for the application");
     }
-    return std::unique_ptr<Output>(new Output(said, stop));
+    return std::unique_ptr<Output>(new Output(said, stop, prefix, is_shown));
   }
   ~Output() {
     Finish();
@@ -93,18 +93,20 @@ class ChaosProgram::Output {
   std::string path() const { return absl::StrFormat("/proc/self/fd/%d", to_say_); }
 
   // The program has ended. What it left behind may still write.
-  void Mark() {
-    if (write(to_say_, &kEnd, 1) != 1) PLOG(WARNING) << "cannot watch for the application's exit";
+  void Mark(bool has_crashed) {
+    const char mark[] = {kEnd, has_crashed ? kCrashed : kSucceeded};
+    if (write(to_say_, mark, sizeof(mark)) < 0)
+      PLOG(WARNING) << "cannot watch for the application's exit";
   }
   // That was not blank, before the latest Mark. Nothing is passed on any more.
   std::string LastLine() {
     Finish();
-    return at_end_;
+    return last_line_.substr(0, kLongestLine);
   }
 
  private:
-  Output(const int (&said)[2], const int (&stop)[2])
-      : said_(said[0]), to_say_(said[1]), stopped_(stop[0]), stop_(stop[1]) {
+  Output(const int (&said)[2], const int (&stop)[2], const std::string& prefix, bool is_shown)
+      : said_(said[0]), to_say_(said[1]), stopped_(stop[0]), stop_(stop[1]), is_shown_(is_shown), lines_(prefix) {
     reader_ = std::make_unique<PosixBlockingPool>(1, "chaos-output");
     reader_->Run([this] { PassOn(); });
   }
@@ -113,6 +115,8 @@ class ChaosProgram::Output {
     if (reader_ == nullptr) return;
     close(stop_);
     reader_.reset();
+    last_line_ = lines_.last_line();
+    Show(lines_.EndRun(/*has_crashed=*/false));
   }
 
   // Until there is nothing left, and Finish was called: others may still hold the pipe.
@@ -130,29 +134,35 @@ class ChaosProgram::Output {
     }
   }
 
-  void Take(std::string text) {
-    for (const char c : text) {
-      if (c != '\n' && c != kEnd) {
-        if (line_.size() < kLongestLine) line_ += c;
-        continue;
+  void Take(std::string_view bytes) {
+    std::string shown;
+    for (const char& c : bytes) {
+      if (std::exchange(follows_end_, c == kEnd) && (c == kCrashed || c == kSucceeded)) {
+        shown += lines_.EndRun(c == kCrashed);
+      } else if (c != kEnd) {
+        shown += lines_.Add({&c, 1});
       }
-      if (!absl::StripAsciiWhitespace(line_).empty()) last_ = line_;
-      line_.clear();
-      if (c == kEnd) at_end_ = std::exchange(last_, "");
     }
-    std::erase(text, kEnd);
-    std::fwrite(text.data(), 1, text.size(), stderr);
+    Show(shown);
   }
 
-  static constexpr char kEnd = '\0';  // in the pipe, behind all that the program wrote
+  void Show(const std::string& text) const {
+    if (is_shown_) std::fwrite(text.data(), 1, text.size(), stderr);
+  }
+
+  // In the pipe, kEnd and one of the others follow all that the program wrote.
+  static constexpr char kEnd = '\0';
+  static constexpr char kCrashed = '\1';
+  static constexpr char kSucceeded = '\2';
 
   const int said_;
   const int to_say_;
   const int stopped_;
   const int stop_;
-  std::string line_;  // these three are the reader's until it has ended
-  std::string last_;
-  std::string at_end_;
+  const bool is_shown_;
+  OutputLines lines_;  // these two are the reader's until it has ended
+  bool follows_end_ = false;
+  std::string last_line_;
   std::unique_ptr<PosixBlockingPool> reader_;
 };
 
@@ -170,10 +180,17 @@ ChaosProgram::~ChaosProgram() { Kill(); }
 
 absl::Status ChaosProgram::Start() {
   if (!exists_) return absl::OkStatus();
+  if (output_ == nullptr) {
+    const std::string prefix = absl::StrFormat("  %s | ", name_.empty() ? "app" : name_);
+    Q_ASSIGN_OR_RETURN(output_, Output::Open(prefix, shows_output_));
+    process_ = std::make_unique<ChildProcess>(arguments_, output_->path());
+  }
   next_start_ = clock_.Now() + kStartPause;
   was_killed_ = false;
   return process_->Start([this](pid_t group) { return guard_.Guard(group); });
 }
+
+std::string ChaosProgram::output_path() const { return output_ == nullptr ? "" : output_->path(); }
 
 void ChaosProgram::Kill() {
   was_killed_ = process_->running();
@@ -184,16 +201,13 @@ absl::Status ChaosProgram::OnEnd(const std::string& how) {
   if (MeansNoProgram(how)) {
     return absl::NotFoundError(chaos::NameOfService(name_) + " cannot be started");
   }
-  say_(absl::StrFormat("  %s %s; it is started again", chaos::NameOfService(name_), how));
+  say_(absl::StrFormat("  %s %s; restarting it", chaos::NameOfService(name_),
+                       was_killed_ ? "was killed by the test" : how));
   if (was_killed_) return absl::OkStatus();
-  if (output_ != nullptr) output_->Mark();
+  output_->Mark(/*has_crashed=*/how != kProgramSucceeded);
   ends_.Add(how);
   if (on_crash_ && how != kProgramSucceeded) on_crash_();
   last_end_ = clock_.Now();
-  if (output_ != nullptr || how == kProgramSucceeded) return absl::OkStatus();
-  // Only now: a program may write otherwise to a pipe than to a terminal.
-  Q_ASSIGN_OR_RETURN(output_, Output::Open());
-  process_ = std::make_unique<ChildProcess>(arguments_, output_->path());
   return absl::OkStatus();
 }
 
@@ -215,7 +229,7 @@ std::string ChaosProgram::Failure() {
   const std::string failure = ends_.Failure(chaos::NameOfService(name_));
   if (failure.empty() || clock_.Now() - last_end_ > kNextFailure) return "";
   const std::string line = output_->LastLine();
-  return line.empty() ? failure : failure + "; it said last: " + line;
+  return line.empty() ? failure : failure + "; its last output: " + line;
 }
 
 absl::Status RunChaosSetup(const std::string& command, const KeptCluster& cluster) {

@@ -51,6 +51,8 @@ class ChaosProgram {
                std::string name = "", const std::vector<std::string>& second_words = {});
   ~ChaosProgram();
 
+  // Its output goes to standard error (output_lines.h), unless this is called before Start.
+  void HideOutput() { shows_output_ = false; }
   absl::Status Start();
   // Starts it again if it has ended, once a second at most; says so. ERRORS: kNotFound if there is
   // no such program.
@@ -63,6 +65,8 @@ class ChaosProgram {
   void OnCrash(std::function<void()> hook) { on_crash_ = std::move(hook); }
   const std::string& name() const { return name_; }
   const std::vector<std::string>& second_arguments() const { return second_arguments_; }
+  // Where a second instance writes its output; empty before Start.
+  std::string output_path() const;
   bool exists() const { return exists_; }
 
   // How it fails, and what it said last, if it did so in the same way each time that it was
@@ -80,7 +84,8 @@ class ChaosProgram {
   const std::string name_;
   const std::vector<std::string> arguments_;
   const std::vector<std::string> second_arguments_;
-  std::unique_ptr<Output> output_;  // once it has failed
+  bool shows_output_ = true;
+  std::unique_ptr<Output> output_;  // from the first Start on
   std::unique_ptr<ChildProcess> process_;
   ProcessGroupGuard guard_;
   MonoTime next_start_;

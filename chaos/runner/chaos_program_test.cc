@@ -78,7 +78,7 @@ TEST_F(ChaosProgramTest, IsStartedAgainOnceASecondAtMost) {
   KeepThroughEnds(program, 2);
   EXPECT_GE(clock.Now() - begin, std::chrono::seconds(1));
   EXPECT_EQ(Written(), "run\nrun\n");
-  EXPECT_EQ(said[0], "  the application exited with 0; it is started again");
+  EXPECT_EQ(said[0], "  the application exited with 0; restarting it");
   program.End();
   EXPECT_EQ(program.Failure(), "");  // it ended well each time
 }
@@ -98,7 +98,7 @@ TEST_F(ChaosProgramTest, TellsAFailureThatIsTheSameEachTimeAndItsLastWords) {
   program.End();
   EXPECT_EQ(
       program.Failure(),
-      "the application exited with 4 each time that it ran, 2 times; it said last: no brokers");
+      "the application failed on its own 2 times (exited with 4); its last output: no brokers");
 }
 
 TEST_F(ChaosProgramTest, TellsNoFailureThatChanges) {
@@ -116,7 +116,7 @@ TEST_F(ChaosProgramTest, DoesNotCountAsAFailureThatItWasKilled) {
     KeepUntil(program, [&] { return Written() == runs; });
     program.Kill();
     KeepThroughEnds(program, said.size() + 1);
-    EXPECT_TRUE(absl::StrContains(said.back(), "killed by signal 9")) << said.back();
+    EXPECT_TRUE(absl::StrContains(said.back(), "was killed by the test")) << said.back();
   }
   program.End();
   EXPECT_EQ(program.Failure(), "");

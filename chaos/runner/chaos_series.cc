@@ -83,11 +83,11 @@ absl::StatusOr<bool> ChaosSeries::Run(const std::vector<PlanStep>& plan, Micros 
     if (!goes_on) return false;
     has_backlog = step.kind == PlanStep::Kind::kBacklog;
     step_times_.push_back(clock_.Now());
-    reports_.push_back({step.line, "", {}, !has_backlog});
+    reports_.push_back({step.line, "", {}, !has_backlog, step.title});
     const absl::StatusOr<std::string> done = Do(step);
     if (done.ok()) events_end = std::max(events_end, clock_.Now() + step.timing.duration);
     const std::string how =
-        done.ok() ? *done : absl::StrFormat("left out, %s", done.status().message());
+        done.ok() ? *done : absl::StrFormat("skipped, because %s", done.status().message());
     reports_.back().skipped = std::string(done.status().message());
     reckon();
     say_(absl::StrFormat("%s: %s (%s)", Printable(step.title), Printable(how), Progress()));
@@ -104,7 +104,7 @@ absl::StatusOr<bool> ChaosSeries::Run(const std::vector<PlanStep>& plan, Micros 
 
 std::string ChaosSeries::Progress() const {
   const int64_t left = std::max<int64_t>((end_ - clock_.Now()) / std::chrono::seconds(1), 0);
-  return absl::StrFormat("%d of %d failures, %d:%02d left", reports_.size(), steps_, left / 60,
+  return absl::StrFormat("fault %d of %d, %d:%02d left", reports_.size(), steps_, left / 60,
                          left % 60);
 }
 
@@ -160,13 +160,13 @@ absl::StatusOr<std::string> ChaosSeries::AddRule(const PlanStep& step) {
   Q_ASSIGN_OR_RETURN(const std::vector<std::string> clients,
                      control_.Texts(kClients, "clients", "client"));
   const std::set<std::string> ids(clients.begin(), clients.end());
-  if (ids.empty()) return absl::NotFoundError("no client is there");
+  if (ids.empty()) return absl::NotFoundError("no client is connected");
   for (const std::string& id : ids) {
     const std::string one = absl::StrReplaceAll(rule, {{"{client}", chaos::PatternFor(id)}});
     Q_RETURN_IF_ERROR(add(one));
   }
-  return absl::StrFormat("%s, for each of %d clients",
-                         absl::StrReplaceAll(rule, {{" client={client}", ""}}), ids.size());
+  return absl::StrFormat("%s, for %s",
+                         absl::StrReplaceAll(rule, {{" client={client}", ""}}), Counted(std::ssize(ids), "client"));
 }
 
 absl::Status ChaosSeries::Tell(const std::string& what) {
@@ -265,7 +265,7 @@ absl::Status ChaosSeries::TakeOver(ChaosProgram& program, Micros time) {
   Q_RETURN_IF_ERROR(Tell("a second instance takes over"));
   std::string ending;
   {
-    SecondInstance second(program.second_arguments(), /*log_path=*/"");
+    SecondInstance second(program.second_arguments(), program.output_path());
     program.Pause();
     absl::Cleanup resume = [&program] { program.Resume(); };
     Q_RETURN_IF_ERROR(EndGroups(program));
@@ -287,7 +287,7 @@ absl::StatusOr<std::string> ChaosSeries::DoToProgram(const PlanStep& step) {
   const auto named = std::ranges::find(programs_, step.target, &ChaosProgram::name);
   if (named == programs_.end()) return absl::NotFoundError("there is no such service");
   ChaosProgram& program = **named;
-  if (!program.exists()) return absl::NotFoundError("there is none");
+  if (!program.exists()) return absl::NotFoundError("the test runs no application");
   const Micros time(absl::ToInt64Microseconds(step.time));
   if (step.kind == kDelayKill || step.kind == kZombie) {
     Q_ASSIGN_OR_RETURN(const auto used,

@@ -56,7 +56,7 @@ class ChaosSeries {
   // When each step began.
   const std::vector<MonoTime>& step_times() const { return step_times_; }
 
-  // `watch` hears every few seconds how far it is: "3 of 16 failures, 1:52 left".
+  // `watch` hears every few seconds how far it is: "fault 3 of 16, 1:52 left".
   void OnProgress(std::function<void(const std::string&)> watch) { watch_ = std::move(watch); }
 
   // The longest time that this process got no turn, though it wanted one.

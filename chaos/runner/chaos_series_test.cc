@@ -71,9 +71,9 @@ TEST_F(ChaosSeriesTest, HasEachStepHappenWithWhatTheProgramUsesAndEndsTheRules) 
                            "POST /v1/nodes/2/kill", "POST /v1/clock?by=+7d", "DELETE /v1/rules"}));
   ASSERT_EQ(said.size(), 4u);
   EXPECT_TRUE(said[0].starts_with(
-      "Writes fail: produce topic=orders -> NOT_ENOUGH_REPLICAS (1 of 4 failures, 0:1"))
+      "Writes fail: produce topic=orders -> NOT_ENOUGH_REPLICAS (fault 1 of 4, 0:1"))
       << said[0];
-  EXPECT_TRUE(absl::StrContains(said[1], "fetch -> delay 1s, for each of 2 clients (2 of"))
+  EXPECT_TRUE(absl::StrContains(said[1], "fetch -> delay 1s, for 2 clients (fault 2 of"))
       << said[1];
 }
 
@@ -84,7 +84,7 @@ TEST_F(ChaosSeriesTest, LeavesOutWhatCannotHappenAndGoesOn) {
                             "program pause 1s", "do move-leader orders/0", "do kill 2"});
   ASSERT_TRUE(went_on.ok()) << went_on.status();
   ASSERT_EQ(said.size(), 6u);
-  for (size_t i = 0; i < 5; ++i) EXPECT_TRUE(absl::StrContains(said[i], "left out, ")) << said[i];
+  for (size_t i = 0; i < 5; ++i) EXPECT_TRUE(absl::StrContains(said[i], "skipped, because ")) << said[i];
   EXPECT_EQ(Told(), (Lines{"POST /v1/nodes/2/kill", "DELETE /v1/rules"}));
 }
 

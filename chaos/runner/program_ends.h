@@ -22,10 +22,11 @@ class ProgramEnds {
   void Add(const std::string& how) { same_ = ++count_ == 1 || how == same_ ? how : ""; }
   int64_t count() const { return count_; }
 
-  // "the program exited with 1 each time that it ran, 5 times", if it was so; else empty.
+  // "the application failed on its own 5 times (exited with 1)", if it always ended in that way;
+  // else empty. Runs that the test ended do not count.
   std::string Failure(const std::string& who = "the application") const {
     if (count_ < 2 || same_.empty() || same_ == kProgramSucceeded) return "";
-    return absl::StrFormat("%s %s each time that it ran, %d times", who, same_, count_);
+    return absl::StrFormat("%s failed on its own %d times (%s)", who, count_, same_);
   }
 
  private:

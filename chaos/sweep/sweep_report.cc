@@ -94,7 +94,7 @@ std::string Summary(const Sweep& sweep) {
   std::string text =
       absl::StrFormat("%s, %s tried in %s: %d %s",
                       Counted(static_cast<int64_t>(tally.moments().size()), "injection point"),
-                      Counted(tried, "failure"), TimeText(sweep.took),
+                      Counted(tried, "fault"), TimeText(sweep.took),
                       tally.Count(Outcome::kSurvived), OutcomeText(sweep, Outcome::kSurvived));
   for (const Outcome outcome : {Outcome::kFailed, Outcome::kAccepted, Outcome::kNotReached,
                                 Outcome::kNotJudged, Outcome::kSkipped, Outcome::kLeftOut}) {
@@ -103,13 +103,15 @@ std::string Summary(const Sweep& sweep) {
                           outcome == Outcome::kLeftOut || outcome == Outcome::kSkipped ? ";" : ",",
                           tally.Count(outcome), Spaced(outcome));
   }
-  return text;
+  if (!sweep.coverage.covers_results) text += "; results not checked";
+  if (sweep.was_interrupted) text += "; interrupted";
+  return ResultLine(OutcomeOfSweep(sweep), text);
 }
 
 std::vector<std::string> Untried(const Sweep& sweep) {
   std::vector<std::string> lines = sweep.coverage.Lines();
   if (sweep.unsteady > 0) {
-    lines.push_back(absl::StrFormat("not tried: %s that only one of two runs without failures had",
+    lines.push_back(absl::StrFormat("not tried: %s that occurred in only one of the two fault-free runs",
                                     Counted(sweep.unsteady, "injection point")));
   }
   if (sweep.alike > 0) {
@@ -219,7 +221,7 @@ std::string Card(const Sweep& sweep, size_t index) {
     const std::string accepted = finding.value("accepted", "");
     absl::StrAppendFormat(
         &card, "<p>%s</p><p><b>%s</b> %s</p>", Escaped(finding.value("text", "")),
-        accepted.empty() ? "What avoids it:" : "Accepted:",
+        accepted.empty() ? "How to avoid it:" : "Accepted:",
         Escaped(accepted.empty() ? AdviceText(finding.value("advice", "")) : accepted));
   }
   return absl::StrFormat("%s<pre>%s</pre><p class=\"dim\">Again: <code>%s</code></p></div>", card,
@@ -244,6 +246,15 @@ std::string JunitBody(const Sweep& sweep, const Try& one) {
 }
 
 }  // namespace
+
+TestOutcome OutcomeOfSweep(const Sweep& sweep) {
+  const Tally& tally = sweep.tally;
+  if (tally.Count(Outcome::kFailed) > 0) return TestOutcome::kFailed;
+  const bool has_result = tally.Count(Outcome::kSurvived) + tally.Count(Outcome::kAccepted) > 0;
+  return has_result && tally.Count(Outcome::kNotJudged) == 0 && !sweep.was_interrupted
+             ? TestOutcome::kPassed
+             : TestOutcome::kInconclusive;
+}
 
 std::string Unproven(const Sweep& sweep) {
   const Tally& tally = sweep.tally;
@@ -289,7 +300,7 @@ std::string TimeText(Micros time) {
 }
 
 std::vector<std::string> SweepLines(const Sweep& sweep) {
-  std::vector<std::string> lines = {Summary(sweep)};
+  std::vector<std::string> lines;
   AddFindingLines(sweep, &lines);
   std::map<std::string, std::vector<const Try*>> others;  // by what is to say of them
   for (const Try& one : sweep.tally.tries()) {
@@ -307,6 +318,7 @@ std::vector<std::string> SweepLines(const Sweep& sweep) {
   if (SurvivesAll(sweep)) lines.push_back("For a README: " + Boast(sweep));
   if (const std::string unproven = Unproven(sweep); !unproven.empty())
     lines.push_back("unproven: " + unproven);
+  lines.push_back(Summary(sweep));
   for (std::string& line : lines) line = Printable(line);
   return lines;
 }
@@ -353,13 +365,13 @@ std::string SweepPage(const Sweep& sweep) {
   const bool all = SurvivesAll(sweep);
   std::string page = PageHead(sweep.subject + " at each injection point", kSquares);
   absl::StrAppendFormat(&page,
-                        "<h1><code>%s</code> at each injection point</h1><p class=\"sum %s\">It "
-                        "%s</p><p class=\"dim\">%s.</p>",
+                        "<h1><code>%s</code> at each injection point</h1><p class=\"sum %s\">%s</p>"
+                        "<p class=\"dim\">It %s.</p>",
                         Escaped(sweep.subject),
                         all                                 ? "good"
                         : tally.Count(Outcome::kFailed) > 0 ? "bad"
                                                             : "",
-                        Boast(sweep), Summary(sweep));
+                        Summary(sweep), Boast(sweep));
   for (const std::string& line : Untried(sweep))
     page += "<p class=\"dim\">" + Escaped(line) + "</p>";
   if (const std::string unproven = Unproven(sweep); !unproven.empty())

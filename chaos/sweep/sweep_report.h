@@ -12,6 +12,7 @@
 
 #include "base/clock.h"
 #include "chaos/results/coverage.h"
+#include "chaos/results/result_line.h"
 #include "chaos/sweep/tally.h"
 
 namespace quorate::chaos {
@@ -27,8 +28,10 @@ struct Sweep {
   Coverage coverage = {};
   // Faults that have no tries although the options ask for them, each with its remedy.
   std::vector<std::string> gaps = {};
+  bool was_interrupted = false;
 };
 
+TestOutcome OutcomeOfSweep(const Sweep& sweep);
 // What the sweep has not proven, and the option that would; empty if it has compared results with
 // inputs, and all its tries have run.
 std::string Unproven(const Sweep& sweep);
@@ -39,7 +42,7 @@ std::string FirstNews(const Try& one);
 // "1 min 48 s"
 std::string TimeText(Micros time);
 
-// Printable lines. Tries with the same finding are told once.
+// Printable lines, the result last. Tries with the same finding are told once.
 std::vector<std::string> SweepLines(const Sweep& sweep);
 std::string SweepJson(const Sweep& sweep);
 // One page without outside resources.

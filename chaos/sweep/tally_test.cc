@@ -103,12 +103,12 @@ TEST_F(OutcomesTest, AFindingIsTriedOnceMoreAndStaysOne) {
     Ends(result);
   EXPECT_FALSE(tally.Next());
   EXPECT_EQ(Text(),
-            "1 injection point, 3 failures tried in 1 min 48 s: 1 survived, 2 failed\n"
             "<b>billing: commit orders:17 (OffsetCommit)\n"
             "  killed before the response came, 1 of 2 times: 17 has no result\n"
             "  next     commit later\n"
             "  also at  commit orders:17, lose\n"
-            "  again    quorate chaos sweep --only 'commit orders:17, kill' -- ./billing");
+            "  again    quorate chaos sweep --only 'commit orders:17, kill' -- ./billing\n"
+            "FAILED: 1 injection point, 3 faults tried in 1 min 48 s: 1 survived, 2 failed");
   EXPECT_EQ(tally.tries()[1].failures, 2);
 }
 
@@ -119,7 +119,7 @@ TEST_F(OutcomesTest, WhatDidNotComeOrWasNotTriedHasNotSurvived) {
   EXPECT_EQ(Boast(sweep), "has no finding in 0 of 2 failures; 1 more not tried");
   EXPECT_TRUE(
       Has(Text(),
-          "2 failures tried in 1 min 48 s: 0 survived, 1 not reached, 1 not judged; 1 left out"));
+          "INCONCLUSIVE: 1 injection point, 2 faults tried in 1 min 48 s: 0 survived, 1 not reached, 1 not judged; 1 left out"));
   EXPECT_TRUE(Has(Text(), "left out: commit orders:17, refuse"));
   EXPECT_FALSE(Has(Text(), "README"));
   EXPECT_TRUE(Has(SweepJunit(sweep), "tests=\"3\" failures=\"0\" errors=\"1\" skipped=\"2\""));
@@ -127,7 +127,9 @@ TEST_F(OutcomesTest, WhatDidNotComeOrWasNotTriedHasNotSurvived) {
 
 TEST_F(OutcomesTest, WhoSurvivesAllMaySaySo) {
   for (const TryResult& result : {TryResult(), Survived(), Survived(), Survived()}) Ends(result);
-  EXPECT_TRUE(Text().ends_with("For a README: survives 3 of 3 failures"));
+  EXPECT_TRUE(Has(Text(), "For a README: survives 3 of 3 failures\nPASSED: 1 injection point"));
+  sweep.was_interrupted = true;
+  EXPECT_TRUE(SweepLines(sweep).back().starts_with("INCONCLUSIVE: "));
   sweep.is_whole = false;
   EXPECT_FALSE(Has(Text(), "README"));
 }
@@ -166,7 +168,7 @@ TEST_F(OutcomesTest, ASkippedTryIsNamedAndHidesNoFinding) {
   for (const TryResult& result : {skipped, Survived(), Survived()}) Ends(result);
   EXPECT_TRUE(Has(Text(), "skipped (no second instance): commit orders:17, kill"));
   EXPECT_FALSE(Has(Text(), "survives") || Has(SweepJson(sweep), "survives"));
-  EXPECT_TRUE(SweepLines(sweep).back().starts_with("unproven: 1 of 3 tries, which were skipped"));
+  EXPECT_TRUE(Has(Text(), "\nunproven: 1 of 3 tries, which were skipped"));
   skipped.verdict = Failed().verdict;
   EXPECT_EQ(OutcomeOf({}, &skipped), Outcome::kFailed);
 }

@@ -238,7 +238,7 @@ std::optional<int> ReportFirstRuns(const SweepOptions& options, std::vector<TryR
     if (!run.mismatch.empty() && !is_accepted && (both_differ || outcome == Outcome::kFailed))
       return ReportMismatch(run);
     if (outcome != Outcome::kFailed) continue;
-    SayOnStderr("The application has findings without any failure, so none was tried.");
+    SayOnStderr("The application has findings even without a fault, so no fault was tried.");
     SayLastOutput(run);
     return ShowVerdict(std::move(run.verdict), options.output, options.report);
   }
@@ -276,7 +276,7 @@ void CompleteCoverage(const chaos::Tally& tally, chaos::Coverage* coverage) {
   }
 }
 
-int ReportSweep(const SweepOptions& options, const chaos::Sweep& sweep, bool was_interrupted) {
+int ReportSweep(const SweepOptions& options, const chaos::Sweep& sweep) {
   if (options.output == "json") {
     Print(SweepJson(sweep));
   } else {
@@ -285,11 +285,10 @@ int ReportSweep(const SweepOptions& options, const chaos::Sweep& sweep, bool was
   const absl::Status written =
       options.report.Write([&] { return SweepPage(sweep); }, [&] { return SweepJunit(sweep); });
   if (!written.ok()) return ReportError("no report written", written);
-  const chaos::Tally& tally = sweep.tally;
-  if (tally.Count(Outcome::kFailed) > 0) return kExitProblemsFound;
-  if (was_interrupted) return kExitInterrupted;
-  const bool any = tally.Count(Outcome::kSurvived) + tally.Count(Outcome::kAccepted) > 0;
-  return any && tally.Count(Outcome::kNotJudged) == 0 ? kExitDone : kExitPartly;
+  const chaos::TestOutcome outcome = OutcomeOfSweep(sweep);
+  if (outcome == chaos::TestOutcome::kFailed) return kExitProblemsFound;
+  if (sweep.was_interrupted) return kExitInterrupted;
+  return outcome == chaos::TestOutcome::kPassed ? kExitDone : kExitPartly;
 }
 
 int RunSweep(SweepOptions options) {
@@ -305,7 +304,7 @@ int RunSweep(SweepOptions options) {
     const int64_t most = std::max(kBaselineInputs, options.setup.rounds.back());
     if (const auto code = TakeBaseline(most, options.jobs == 1, &options.setup)) return *code;
   }
-  SayOnStderr("Two runs without failures find the injection points");
+  SayOnStderr("Running twice without faults, to find the injection points");
   const auto first = RunTwice(options.setup, RunWithoutMishap, options.jobs == 1);
   if (!first.ok()) return ReportFailedRuns(first.status());
   if (const std::optional<int> code = ReportFirstRuns(options, *first)) return *code;
@@ -315,6 +314,7 @@ int RunSweep(SweepOptions options) {
   if (script.moments.empty()) {
     ReportError("nothing was tried",
                 absl::FailedPreconditionError("two runs had no injection point in common"));
+    EndWithoutVerdict(0, "there is no injection point");
     return kExitPartly;
   }
   if (service.has_results() || !service.verify_command.empty())
@@ -336,7 +336,8 @@ int RunSweep(SweepOptions options) {
     sweep.unsteady = script.unsteady;
     sweep.alike = script.alike;
   }
-  return ReportSweep(options, sweep, !*whole);
+  sweep.was_interrupted = !*whole;
+  return ReportSweep(options, sweep);
 }
 
 }  // namespace

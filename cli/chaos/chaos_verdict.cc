@@ -8,10 +8,12 @@
 
 #include "absl/strings/str_format.h"
 #include "base/posix/posix_file_system.h"
+#include "base/printable.h"
 #include "base/status_macros.h"
 #include "chaos/advice.h"
 #include "chaos/finding.h"
 #include "chaos/report.h"
+#include "chaos/results/result_line.h"
 #include "chaos/verdict_json.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/terminal.h"
@@ -42,13 +44,6 @@ void PrintVerdict(const json& verdict, const chaos::Coverage& coverage) {
     PrintLine("silence: " + Printable(verdict["silence"].get<std::string>()));
   }
   for (const std::string& line : coverage.Lines()) PrintLine(Printable(line));
-  const int64_t not_judged = verdict.value("records_not_judged", int64_t{0});
-  PrintLine(absl::StrFormat(
-      "%s; %s%s", Counted(static_cast<int64_t>(verdict["findings"].size()), "finding"),
-      chaos::TrafficText(verdict.value("clients", int64_t{0}),
-                         verdict.value("records_written", int64_t{0}),
-                         verdict.value("steps_happened", verdict["events"].size())),
-      not_judged == 0 ? "" : absl::StrFormat("; not judged: %d", not_judged)));
 }
 
 // A program that always fails has not stopped over a single error.
@@ -122,23 +117,29 @@ int ReportVerdict(const ChaosOptions& chaos, const ReportOptions& options) {
 }
 
 int ShowVerdict(std::string answer, const std::string& output, const ReportOptions& options) {
-  const int64_t open = chaos::Accept(options.accepted, &answer);
+  chaos::Accept(options.accepted, &answer);
   const json verdict = json::parse(answer);
   if (output == "json") {
     Print(answer);
   } else {
     PrintVerdict(verdict, chaos::CoverageIn(answer));
+    SetLastLine(LastLineTo::kStdout, Printable(chaos::ResultLineOfVerdict(answer)));
   }
   const absl::Status written =
       options.Write([&] { return chaos::HtmlReport(answer, options.subject); },
                     [&] { return chaos::JunitReport(answer, options.subject); });
   if (!written.ok()) return ReportError("no report written", written);
-  if (open > 0) return kExitProblemsFound;
-  if (verdict.contains("not_judged")) {
+  const chaos::TestOutcome outcome = chaos::OutcomeOfVerdict(answer);
+  if (outcome == chaos::TestOutcome::kFailed) return kExitProblemsFound;
+  if (output == "json" && verdict.contains("not_judged"))
     ReportError("not judged", absl::FailedPreconditionError(verdict.value("not_judged", "")));
-    return kExitPartly;
-  }
-  return verdict.value("clients", int64_t{0}) == 0 ? kExitPartly : kExitDone;
+  return outcome == chaos::TestOutcome::kPassed ? kExitDone : kExitPartly;
+}
+
+void EndWithoutVerdict(int64_t faults, const std::string& why) {
+  SetLastLine(LastLineTo::kStderr,
+              chaos::ResultLine(chaos::TestOutcome::kInconclusive,
+                                Counted(faults, "fault") + " injected; " + Printable(why)));
 }
 
 void RegisterChaosVerdict(Command chaos) {

@@ -1,6 +1,7 @@
 // cli/chaos/chaos_verdict.h
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -36,10 +37,13 @@ void AddReportOptions(Command command, ReportOptions* options);
 absl::StatusOr<std::string> AskForVerdict(const ChaosControl& control, const std::string& works,
                                           const std::string& failure);
 // Prints what went wrong for clients, and returns the exit code: kExitProblemsFound for findings.
-// `output`: "table" or "json".
+// `output`: "table" or "json". A table ends with the result line, after whatever the command adds.
 int ShowVerdict(std::string answer, const std::string& output, const ReportOptions& options);
 // Both.
 int ReportVerdict(const ChaosOptions& chaos, const ReportOptions& options);
+// Ends the command's output with INCONCLUSIVE. Like the error before it, that goes to standard
+// error, because there is no report.
+void EndWithoutVerdict(int64_t faults, const std::string& why);
 // Clients that did not get through are in no verdict.
 void SayRefusals(const ChaosControl& control);
 

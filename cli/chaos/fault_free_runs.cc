@@ -8,6 +8,7 @@
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "chaos/runner/forked_jobs.h"
+#include "cli/chaos/chaos_verdict.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/terminal.h"
 #include "node/stop_signal.h"
@@ -45,7 +46,7 @@ void SayLastOutput(const chaos::TryResult& run) {
 
 int ReportFailedRuns(const absl::Status& status) {
   if (!absl::IsCancelled(status)) return ReportError("nothing was tried", status);
-  SayOnStderr("Interrupted: nothing was tried");
+  EndWithoutVerdict(0, "interrupted");
   return kExitInterrupted;
 }
 
@@ -55,6 +56,7 @@ int ReportUnjudgedRun(const chaos::TryResult& run) {
                                 "$BOOTSTRAP_SERVERS and replaces {bootstrap} in its arguments"
                               : run.not_judged;
   ReportError("nothing was tried", absl::FailedPreconditionError(why));
+  EndWithoutVerdict(0, "a run without faults could not be checked");
   SayLastOutput(run);
   return kExitPartly;
 }
@@ -63,6 +65,7 @@ int ReportMismatch(const chaos::TryResult& run) {
   SayLastOutput(run);
   SayOnStderr("Nothing was tried: even without a fault, the results are not as expected.");
   SayOnStderr(run.mismatch);
+  EndWithoutVerdict(0, "the results are wrong even without a fault");
   if (run.verdict.empty()) return kExitPartly;
   const nlohmann::json verdict = nlohmann::json::parse(run.verdict);
   for (const nlohmann::json& finding : verdict["findings"]) {
@@ -75,7 +78,7 @@ int ReportMismatch(const chaos::TryResult& run) {
 std::optional<int> TakeBaseline(int64_t most, bool one_at_a_time, TrySetup* setup) {
   chaos::InputSet& inputs = setup->service.inputs;
   inputs.Limit(most);
-  SayOnStderr(absl::StrFormat("Two runs without failures take the baseline of %s",
+  SayOnStderr(absl::StrFormat("Running twice without faults, to take the baseline of %s",
                               Counted(inputs.size(), "input")));
   const auto runs = RunTwice(*setup, RunBaseline, one_at_a_time);
   if (!runs.ok()) return ReportFailedRuns(runs.status());
@@ -86,6 +89,7 @@ std::optional<int> TakeBaseline(int64_t most, bool one_at_a_time, TrySetup* setu
   auto expected = chaos::Expectation::OfBaseline(runs->front().counts, runs->back().counts, inputs);
   if (!expected.ok()) {
     ReportError("nothing was tried", expected.status());
+    EndWithoutVerdict(0, "there is no baseline");
     return kExitPartly;
   }
   setup->service.expected = *std::move(expected);

@@ -45,13 +45,23 @@ void PrintAttachVariables(const KeptCluster& cluster) {
   FlushOutput();
 }
 
+// Call it right after a verdict, which the times refer to.
+std::vector<chaos::StepReport> TimedReports(const ChaosSeries& series) {
+  std::vector<chaos::StepReport> reports = series.reports();
+  const MonoTime now = PosixClock().Now();
+  for (size_t i = 0; i < reports.size(); ++i)
+    reports[i].ago_ms = (now - series.step_times()[i]) / Millis(1) + 1;
+  return reports;
+}
+
 void WriteGrowingReport(const ChaosControl& control, const ReportOptions& report,
                         ChaosSeries& series) {
   SayOnStderr(Printable(report.html) + " can be watched in a browser while it grows");
-  series.OnProgress([&control, &report](const std::string& progress) {
+  series.OnProgress([&control, &report, &series](const std::string& progress) {
     const absl::StatusOr<std::string> timeline = control.Ask("GET", "/v1/timeline");
     if (!timeline.ok()) return;
-    const std::string page = chaos::HtmlReportSoFar(*timeline, report.subject, progress);
+    const std::string page = chaos::HtmlReportSoFar(
+        chaos::WithPlanCoverage(*timeline, TimedReports(series)), report.subject, progress);
     IgnoreError(PosixFileSystem().WriteFileAtomically(report.html, page), "the last write says it");
   });
 }
@@ -102,7 +112,10 @@ class PlanRunner {
                    : work_->FeedPoison(step.what, pace_.TakeBurst(kFewInputs));
       });
     }
-    for (ChaosProgram& program : programs_) Q_RETURN_IF_ERROR(program.Start());
+    for (ChaosProgram& program : programs_) {
+      if (deadline_) program.HideOutput();
+      Q_RETURN_IF_ERROR(program.Start());
+    }
     if (!options_.report.html.empty() && !deadline_)
       WriteGrowingReport(control_, options_.report, series_);
     ResultWait results(service_, control_, work, [this](Micros time) { return Idle(time); });
@@ -121,10 +134,14 @@ class PlanRunner {
     if (!done && !options_.attach) return absl::CancelledError("interrupted");
     if (!done) work_ = nullptr;
     if (work_ != nullptr) {
-      say_(absl::StrFormat("%d inputs were to be processed", work_->inputs()));
+      say_("Waiting for the application to process all " + Counted(work_->inputs(), "input"));
       Q_RETURN_IF_ERROR(results.AwaitAll());
     }
     return Conclude(work_ == nullptr ? "" : shortfall);
+  }
+
+  int64_t faults_injected() const {
+    return std::ranges::count(series_.reports(), "", &chaos::StepReport::skipped);
   }
 
  private:
@@ -166,6 +183,7 @@ class PlanRunner {
     PlanOutcome outcome;
     std::optional<absl::StatusOr<std::string>> early;
     if (service_.serves_results()) early = VerdictOn(control_, work_, "");
+    std::vector<chaos::StepReport> steps = TimedReports(series_);
     std::string failure;
     for (ChaosProgram& program : programs_) {
       program.End();
@@ -179,6 +197,7 @@ class PlanRunner {
     }
     Q_ASSIGN_OR_RETURN(const std::string verdict,
                        early ? *early : VerdictOn(control_, work_, failure));
+    if (!early) steps = TimedReports(series_);
     constexpr int kCrashLoop = 3;
     if (work_ != nullptr && !service_.has_results() && service_.verify_command.empty() &&
         series_.late_crashes() >= kCrashLoop &&
@@ -188,7 +207,7 @@ class PlanRunner {
           "its inputs";
       return outcome;
     }
-    outcome.verdict = chaos::WithPlanCoverage(verdict, series_.reports(), shortfall);
+    outcome.verdict = chaos::WithPlanCoverage(verdict, steps, shortfall);
     for (const MonoTime at : series_.step_times())
       outcome.steps_ago_ms.push_back((clock_.Now() - at) / Millis(1));
     if (!deadline_) SayRefusals(control_);
@@ -248,13 +267,22 @@ absl::StatusOr<PlanOutcome> RunPlan(const RunOptions& options,
   Q_RETURN_IF_ERROR(CreateServiceTopics(service, place.brokers));
   absl::StatusOr<std::unique_ptr<ServiceWork>> work = nullptr;
   if (service.has_inputs()) work = ServiceWork::Start(*options.service, place);
-  if (absl::IsAlreadyExists(work.status()))
+  // A repetition that searches for fewer faults leaves the result of the first run alone.
+  const auto note_no_verdict = [&](const char* why) {
+    if (!deadline) EndWithoutVerdict(runner.faults_injected(), why);
+  };
+  if (absl::IsAlreadyExists(work.status())) {
+    note_no_verdict("the run could not start");
     return PlanOutcome{"", std::string(work.status().message()), {}};
+  }
   Q_RETURN_IF_ERROR(work.status());
   if (options.attach) PrintAttachVariables(cluster);
   absl::StatusOr<PlanOutcome> outcome = runner.Run(plan, work->get(), &calls);
-  if (*work == nullptr || !(*work)->IsCommandError(outcome.status())) return outcome;
-  return PlanOutcome{"", std::string(outcome.status().message()), {}};
+  if (*work != nullptr && (*work)->IsCommandError(outcome.status()))
+    outcome = PlanOutcome{"", std::string(outcome.status().message()), {}};
+  if (absl::IsCancelled(outcome.status())) note_no_verdict("interrupted");
+  if (outcome.ok() && !outcome->not_judged.empty()) note_no_verdict("the run could not be checked");
+  return outcome;
 }
 
 }  // namespace quorate

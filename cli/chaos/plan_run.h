@@ -46,7 +46,8 @@ struct PlanOutcome {
   std::string mismatch = {};          // before the first step; see ExplainMismatch
 };
 
-// With `deadline` it is a repetition, which prints no progress and has a shorter end.
+// With `deadline` it is a repetition, which prints nothing and has a shorter end. Otherwise, a run
+// that is interrupted or not judged ends the command's output with INCONCLUSIVE.
 // BLOCKS. ERRORS: kCancelled after a signal; kDeadlineExceeded; as StartKeptCluster and
 // ServiceWork.
 absl::StatusOr<PlanOutcome> RunPlan(const RunOptions& options,

@@ -63,7 +63,7 @@ Reproduction FindReproduction(const RunOptions& options, const std::vector<chaos
     fewer.reserve(steps.size());
     for (const size_t step : steps) fewer.push_back(plan[step]);
     SayOnStderr(
-        absl::StrFormat("Shrinking the plan: a run with %d of %d failures (Ctrl-C ends this)",
+        absl::StrFormat("Shrinking the plan: a run with %d of its %d faults (Ctrl-C ends this)",
                         steps.size(), plan.size()));
     const auto again = RunPlan(WithFewerSteps(options, steps.size(), plan.size()), fewer, deadline);
     ended = again.ok() ? again->not_judged : std::string(again.status().message());
@@ -75,10 +75,10 @@ Reproduction FindReproduction(const RunOptions& options, const std::vector<chaos
   for (const size_t step : shrunk.steps) found.steps.push_back(plan[step].line);
   found.is_minimal = shrunk.is_minimal;
   found.summary = found.steps.empty()
-                      ? "The first finding shows without any failure"
-                      : absl::StrFormat("The first finding shows with %d of %s", found.steps.size(),
-                                        Counted(std::ssize(plan), "failure"));
-  if (!ended.empty()) found.summary += " (fewer may do: " + ended + ")";
+                      ? "The first finding also occurs without any fault"
+                      : absl::StrFormat("The first finding is reproduced by %d of %s", found.steps.size(),
+                                        Counted(std::ssize(plan), "fault"));
+  if (!ended.empty()) found.summary += " (fewer may suffice: " + ended + ")";
   if (!found.steps.empty())
     found.command =
         RunCommandFor(WithFewerSteps(options, found.steps.size(), plan.size()), found.steps);

@@ -24,6 +24,24 @@ void NoteFailure(int error) {
   if (first_failure == 0) first_failure = error != 0 ? error : EIO;
 }
 
+struct LastLine {
+  LastLineTo stream = LastLineTo::kStdout;
+  std::string text;  // empty: there is none
+};
+
+LastLine* PendingLastLine() {
+  static LastLine* const line = new LastLine;
+  return line;
+}
+
+void PrintLastLine() {
+  const LastLine line = std::exchange(*PendingLastLine(), {});
+  if (line.text.empty()) return;
+  if (line.stream == LastLineTo::kStdout) return PrintLine(line.text);
+  FlushOutput();
+  SayOnStderr(line.text);
+}
+
 }  // namespace
 
 void HoldStandardDescriptors(char** argv) {
@@ -68,7 +86,12 @@ bool ReaderIsGone() {
   return poll(&entry, 1, 0) > 0 && (entry.revents & POLLERR) != 0;
 }
 
+void SetLastLine(LastLineTo stream, std::string line) {
+  *PendingLastLine() = {stream, std::move(line)};
+}
+
 int FinishOutput(int exit_code) {
+  PrintLastLine();
   if (FlushOutput()) return exit_code;
   if (first_failure == EPIPE) return kExitReaderGone;
   std::fputs(absl::StrFormat("error: output not written: %s\n", strerror(first_failure)).c_str(),

@@ -46,6 +46,11 @@ bool FlushOutput();
 // True once nobody can read what is written, as after `| head`. A pipe tells it without a write.
 bool ReaderIsGone();
 
+// Has FinishOutput print `line` after all other output, as the result of a test. It replaces an
+// earlier one.
+enum class LastLineTo { kStdout, kStderr };
+void SetLastLine(LastLineTo stream, std::string line);
+
 // Flushes and returns the exit code of the process: `exit_code`, unless output was lost. Then the
 // reason is said on stderr, but not if only the reader has gone, as `| head` does.
 int FinishOutput(int exit_code);

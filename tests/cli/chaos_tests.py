@@ -138,9 +138,9 @@ def test_chaos_run_judges_work(fixture):
           --input orders --results invoices+invoices.DLT --report page.html --junit junit.xml \
           -- bash -c '{program}' "$quorate" 2>said"""))
     check(not verdict["findings"] and verdict["records_written"] > 50, f"{verdict}")
-    check("clock +24h" in (directory / "page.html").read_text(), "the page lacks the jump")
+    check("<td>Later</td>" in (directory / "page.html").read_text(), "the page lacks the jump")
     check((directory / "watched").exists(), "the page did not grow")
-    check("(1 of 1 failures, 0:1" in (directory / "said").read_text(), "no word of how far it is")
+    check("(fault 1 of 1, 0:1" in (directory / "said").read_text(), "no word of how far it is")
     junit = (directory / "junit.xml").read_text()
     check('tests="6" failures="0"' in junit, junit)
 

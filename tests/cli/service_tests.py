@@ -27,7 +27,7 @@ def test_a_filter_is_explained_and_then_swept_with_a_baseline(fixture):
     check("value small" in said and "--expect baseline" in said and "loss" not in said, said)
     said = chaos(fixture, sweep % "--expect baseline", 0)
     check("4 of 8 inputs have none" in said and "survives" not in said, said)
-    check(said.splitlines()[-1].startswith("unproven: the other injection points"), said)
+    check(said.splitlines()[-2].startswith("unproven: the other injection points"), said)
 
 
 def test_records_keep_their_keys_headers_and_bytes(fixture):

@@ -21,7 +21,7 @@ def sweep(fixture, arguments, code):
 
 def test_a_duplicate_in_a_store_is_a_finding_unless_it_is_allowed(fixture):
     said = sweep(fixture, f"{KILL} {ROWS} -- {SINK}", 4)
-    check(said.index("first finding") < said.index("1 failure tried"), said)
+    check(said.index("first finding") < said.index("1 fault tried"), said)
     check("Duplicates: group sink" in said and "unique key" in said, said)
     said = sweep(fixture, f"{KILL} {ROWS} --allow-duplicates -- {SINK}", 0)
     check("note: " in said and "leave out --allow-duplicates" in said, said)
@@ -72,6 +72,7 @@ def test_chaos_run_shrinks_its_plan_to_a_command_that_shows_the_finding(fixture)
     check(found["plan"] == [kill] and found["minimal"], f"{found}")
     said = shell(fixture, found["again"].replace("quorate", '"$quorate"', 1), 4)
     check("Duplicates: group sink" in said, said)
+    check(said.splitlines()[-1].startswith("FAILED: 1 finding"), said)
 
 
 def test_chaos_run_takes_inputs_without_results(fixture):
@@ -79,20 +80,23 @@ def test_chaos_run_takes_inputs_without_results(fixture):
                           f"--step 'input backlog' --input orders -- {SINK}")
     check("keeps fetching" in said and "not checked: each input" in said, said)
     check("not checked: unusual inputs" in said, said)
+    check(said.splitlines()[-1].startswith("PASSED: 0 findings"), said)
 
 
 def test_a_crash_loop_is_not_green_without_results(fixture):
     crashing = '"$quorate" consume orders --from-beginning -e >/dev/null; exit 1'
     said = shell(fixture, '"$quorate" chaos run --nodes 1 --minutes 0.02 --input orders '
                  f"--report page --step 'input tombstone' -- sh -c '{crashing}' 2>&1", 5)
-    check("keeps failing" in said, said)
+    check("keeps failing" in said and "\n  app | " in said, said)
+    check(said.splitlines()[-1].startswith("INCONCLUSIVE: 1 fault injected"), said)
     check("There is no verdict" in shell(fixture, "cat page"), "the page still grows")
 
 
 def test_chaos_run_without_a_failure_is_not_judged(fixture):
     said = shell(fixture, '"$quorate" chaos run --nodes 1 --minutes 0.03 --input orders '
                           f"--step 'add produce topic=typo -> close' -- {SINK} 2>&1", 5)
-    check("no request matched" in said and ", 0 failures" in said, said)
+    check("no request matched" in said and ", 0 faults injected" in said, said)
+    check(said.splitlines()[-1].startswith("INCONCLUSIVE: 0 findings"), said)
 
 
 def test_a_killed_chaos_run_leaves_no_process_and_no_folder(fixture):

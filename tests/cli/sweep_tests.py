@@ -32,13 +32,13 @@ def sweep(fixture, arguments, code):
 def test_sweep_finds_what_a_lost_answer_does_to_a_writer(fixture):
     """The command that it prints repeats it; the reports have each try; nothing is left."""
     said = sweep(fixture, f"--report page.html --junit tests.xml -- {WRITER % 'false'}", 4)
-    for part in ("2 injection points, 7 failures tried", "6 without a finding, 1 failed",
+    for part in ("\nFAILED: 2 injection points, 7 faults tried", "6 without a finding, 1 failed",
                  "write payments#1 (Produce)", "the response was lost, 2 of 2 times",
                  "enable.idempotence=true"):
         check(part in said, said)
     [again] = [line for line in said.splitlines() if line.startswith("  again")]
     said = shell(fixture, again.replace("again    quorate", '"$quorate"') + " 2>&1", 4)
-    check("1 failure tried" in said and "2 of 2" in said, said)
+    check("1 fault tried" in said and "2 of 2" in said, said)
     folder = pathlib.Path(fixture.directory)
     check((folder / "page.html").read_text().count('class="sq ') == 7, "a square for each")
     tests = ET.parse(folder / "tests.xml").getroot()
@@ -51,7 +51,9 @@ def test_sweep_finds_what_a_lost_answer_does_to_a_writer(fixture):
 def test_sweep_does_not_say_that_a_writer_without_inputs_survives(fixture):
     said = sweep(fixture, f"-- {WRITER % 'true'}", 0)
     check("10 without a finding" in said and "surviv" not in said, said)
-    check("--input-command" in said.splitlines()[-1], said)
+    *_, unproven, result = said.splitlines()
+    check("--input-command" in unproven, said)
+    check(result.startswith("PASSED: ") and result.endswith("; results not checked"), said)
 
 
 def test_sweep_finds_a_place_that_is_saved_too_early(fixture):
@@ -78,6 +80,7 @@ def test_sweep_says_why_it_tries_nothing(fixture):
             ("--input a=/dev/null -- true", 2, "two lines")):
         said = sweep(fixture, arguments, code)
         check(words in said, said)
+        check(said.splitlines()[-1].startswith("INCONCLUSIVE: 0 faults") == (code == 5), said)
 
 
 def test_sweep_ends_with_what_is_known(fixture):
