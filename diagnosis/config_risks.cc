@@ -64,7 +64,7 @@ absl::Status AddRisksOfTopic(BrokerClients& clients, const TopicMetadata& topic,
   const KeepRules before = KeepRules::Of(now), after = KeepRules::Of(wanted);
   if (!after.KeepLessThan(before)) return absl::OkStatus();
   lines->push_back(
-      absl::StrFormat("%s keeps records: %s, in place of: %s", name, after.Text(), before.Text()));
+      absl::StrFormat("%s keeps records: %s (before: %s)", name, after.Text(), before.Text()));
   Q_ASSIGN_OR_RETURN(const Excess excess,
                      ExcessOf(clients, partitions, before, after, clients.clock().WallNow()));
   AddGaps(excess.missing, gaps);

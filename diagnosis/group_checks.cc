@@ -395,7 +395,7 @@ absl::StatusOr<WhyFindings> WhyGroup(BrokerClients& clients, const std::string& 
         absl::StrFormat("%s: no members; %s", group,
                         now.positions.empty() ? "it has committed nothing" : LagSummary(now)));
     if (unread.since != 0) {
-      words->push_back(absl::StrFormat("the last one went %s ago: %s",
+      words->push_back(absl::StrFormat("it lost its last member %s ago: %s",
                                        SpanText(clients.clock().WallNow() - unread.since),
                                        BecauseText(unread)));
     }

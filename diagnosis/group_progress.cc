@@ -8,6 +8,7 @@
 #include "admin/configs.h"
 #include "admin/suggestion.h"
 #include "admin/topics.h"
+#include "base/printable.h"
 #include "diagnosis/finding/wording.h"
 #include "diagnosis/stalls/stall_probes.h"
 #include "metadata/config/config_text.h"
@@ -295,7 +296,7 @@ void CompareProgress(const WatchedGroup& group, WhyFindings* findings,
   for (auto& [problem, finding] : stalls) findings->push_back(std::move(finding));
   const auto per_second = [&group](int64_t records) { return records * 1000 / group.span; };
   const std::string state =
-      absl::StrFormat("%s: %s, %d members", after.id, after.state, after.members.size());
+      absl::StrFormat("%s: %s, %s", after.id, after.state, Counted(std::ssize(after.members), "member"));
   words->push_back(after.positions.empty()
                        ? state + ", and nothing committed"
                        : absl::StrFormat("%s, %s; reads %d records/s, %d/s are written", state,

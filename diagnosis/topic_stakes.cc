@@ -89,8 +89,11 @@ std::string KeepRules::Text() const {
 
 std::string Excess::Text() const {
   std::vector<std::string> parts;
-  if (records > 0) parts.push_back(absl::StrFormat("%d records are too old for that", records));
-  if (too_large > 0) parts.push_back(absl::StrFormat("%d partitions are too large", too_large));
+  const auto add = [&parts](int64_t count, std::string_view thing, const char* what) {
+    if (count > 0) parts.push_back(Counted(count, thing) + (count == 1 ? " is " : " are ") + what);
+  };
+  add(records, "record", "too old for that");
+  add(too_large, "partition", "too large");
   return absl::StrJoin(parts, ", ");
 }
 
@@ -169,28 +172,28 @@ absl::StatusOr<KeepConfigs> KeepConfigsOf(BrokerClients& clients, const std::str
 std::vector<std::string> InWords(const TopicStakes& stakes, WallMillis now) {
   std::vector<std::string> lines;
   const char* const bound = stakes.missing.empty() ? "" : "at least ";
-  std::string records = absl::StrFormat("%s%d records", bound, stakes.records);
+  std::string records = bound + Counted(stakes.records, "record");
   if (stakes.records > 0 && stakes.oldest > 0) {
-    records += ", the oldest of " + TimeText(stakes.oldest);
+    records += ", the oldest from " + TimeText(stakes.oldest);
   }
   lines.push_back(std::move(records));
   if (stakes.last_write >= 0) {
     std::string written = absl::StrFormat(
-        "written to %s ago", SpanText(std::max<WallMillis>(now - stakes.last_write, 0)));
+        "last write %s ago", SpanText(std::max<WallMillis>(now - stakes.last_write, 0)));
     if (stakes.producers > 0) {
-      written += "; " + Counted(stakes.producers, "idempotent producer") + " at work";
+      written += "; " + Counted(stakes.producers, "active idempotent producer");
     }
     lines.push_back(std::move(written));
   }
   for (const auto& [group, reader] : stakes.readers) {
     const std::string members = reader.members == 0
-                                    ? "no members now"
+                                    ? "no members"
                                     : Counted(static_cast<int64_t>(reader.members), "member");
     lines.push_back(
-        absl::StrFormat("read by %s: %s, lag %s%d", group, members, bound, reader.behind));
+        absl::StrFormat("consumed by group %s: %s, lag %s%d", group, members, bound, reader.behind));
   }
-  if (stakes.readers.empty() && stakes.all_groups_asked) lines.push_back("read by no group");
-  if (!stakes.all_groups_asked) lines.push_back("not all groups were asked whether they read it");
+  if (stakes.readers.empty() && stakes.all_groups_asked) lines.push_back("consumed by no group");
+  if (!stakes.all_groups_asked) lines.push_back("some groups could not be checked");
   return lines;
 }
 

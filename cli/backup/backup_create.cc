@@ -114,7 +114,7 @@ class BackupCreation {
 
   absl::Status Outpaced(int64_t backlog) const {
     return absl::UnavailableError(absl::StrFormat(
-        "the backup cannot gain on retention, which deletes records before they are copied: about "
+        "the backup is slower than retention, which deletes records before they are copied: about "
         "%s have been left for %d rounds. %s, or keep the records for longer while it runs",
         SizeText(backlog), Patience::kMaxRoundsWithoutGain,
         rate_ > 0 ? "Raise --rate above the rate at which producers write"

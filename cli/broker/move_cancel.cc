@@ -129,8 +129,8 @@ int CancelMoves(const ClientOptions& client, int32_t broker, bool dry_run) {
   if (broker >= 0 && !done->was_drained)
     PrintLine(absl::StrFormat("Broker %d is not drained.", broker));
   if (!done->was_drained || dry_run) return kExitDone;
-  PrintLine(absl::StrFormat("Broker %d takes replicas again.", broker));
-  PrintLine("  next  " + Suggest(client, Suggestion("rebalance"), "gives it its share"));
+  PrintLine(absl::StrFormat("Broker %d can get new replicas again.", broker));
+  PrintLine("  next  " + Suggest(client, Suggestion("rebalance"), "moves replicas back to it"));
   return kExitDone;
 }
 

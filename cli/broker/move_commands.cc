@@ -233,7 +233,7 @@ class Mover {
       if (is_done.ok() && *is_done) return absl::OkStatus();
       if (!is_done.ok() && !IsPassing(is_done.status())) return is_done.status();
       if (!is_done.ok()) waits_ = Printable(std::string(is_done.status().message()));
-      line.Show(progress_.Line() + (waits_.empty() ? "" : "; waits: " + waits_));
+      line.Show(progress_.Line() + (waits_.empty() ? "" : "; waiting: " + waits_));
       std::this_thread::sleep_for(pause);
       if (Interrupted()) return absl::CancelledError();
     }

@@ -225,7 +225,7 @@ class DiskMoves {
         if (wishes.empty()) brokers_.erase(broker);
         if (brokers_.contains(broker) && !Look(broker, &replicas_left, &bytes_left)) {
           waits = absl::StrFormat(
-              "; waits: for broker %d, which does not respond or is opening its logs", broker);
+              "; waiting for broker %d, which does not respond or is opening its logs", broker);
         }
       }
       if (brokers_.empty()) return true;

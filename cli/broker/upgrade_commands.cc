@@ -22,6 +22,7 @@
 #include "cli/terminal/output.h"
 #include "cli/terminal/stop_signal.h"
 #include "cli/terminal/table.h"
+#include "cli/terminal/version.h"
 #include "client/blocking/blocking_brokers.h"
 #include "cluster/quorum_client.h"
 #include "diagnosis/acl_findings.h"
@@ -95,15 +96,30 @@ absl::StatusOr<kafka::UpgradeResponse> RequestUpgrade(const ClientOptions& clien
   return quorate::RequestUpgrade(clients, finish, dry_run);
 }
 
+std::optional<int32_t> LevelOf(const std::optional<kafka::UpgradeResponse>& told, NodeId node) {
+  if (!told) return std::nullopt;
+  for (const auto& one : told->nodes) {
+    if (one.id == node.value() && one.metadata_level >= 0) return one.metadata_level;
+  }
+  return std::nullopt;
+}
+
 // "this", "earlier", "later": compared with that of this command.
 std::string VersionOf(const std::optional<kafka::UpgradeResponse>& told, NodeId node) {
-  if (!told) return "?";
-  for (const auto& one : told->nodes) {
-    if (one.id != node.value() || one.metadata_level < 0) continue;
-    if (one.metadata_level == MetadataLevel()) return "this";
-    return one.metadata_level < MetadataLevel() ? "earlier" : "later";
-  }
-  return "?";
+  const std::optional<int32_t> level = LevelOf(told, node);
+  if (!level) return "?";
+  if (*level == MetadataLevel()) return "this";
+  return *level < MetadataLevel() ? "earlier" : "later";
+}
+
+// VersionOf for the table. Nodes report only their metadata level, so the number is this command's.
+std::string VersionNumberOf(const std::optional<kafka::UpgradeResponse>& told, NodeId node) {
+  const std::optional<int32_t> level = LevelOf(told, node);
+  if (!level) return "?";
+  const size_t begin = kVersion.rfind(' ') + 1;
+  const std::string own(kVersion.substr(begin, kVersion.rfind(')') - begin));
+  if (*level == MetadataLevel()) return own;
+  return (*level < MetadataLevel() ? "older than " : "newer than ") + own;
 }
 
 std::string WayBackText(int32_t level, const std::optional<WallMillis>& until,
@@ -143,7 +159,7 @@ void PrintRestarts(const Restarts& restarts, const ClientOptions& client) {
                           : check.is_up            ? "yes"
                                                    : "yes: it is down";
     for (const std::string& cost : check.costs) restart += "; meanwhile " + cost;
-    rows.push_back({std::to_string(id.value()), VersionOf(told, id), restart});
+    rows.push_back({std::to_string(id.value()), VersionNumberOf(told, id), restart});
   }
   std::vector<std::string> risks;
   risks.reserve(restarts.diverged.size());
@@ -159,7 +175,7 @@ void PrintRestarts(const Restarts& restarts, const ClientOptions& client) {
         absl::StrFormat("%s (%s): %s", WhatText(acl), BecauseText(acl), AdviceText(acl)));
   out["at_risk"] = risks;
   if (client.json()) return PrintJson(out);
-  PrintTable({"NODE", "VERSION", "RESTART"}, rows);
+  PrintTable({"NODE", "VERSION", "SAFE TO RESTART"}, rows);
   PrintLine(WayBackText(restarts.level, until, client));
   for (const std::string& risk : risks) PrintLine("at risk: " + Printable(risk));
 }
@@ -184,7 +200,7 @@ int CheckUpgrade(const UpgradeOptions& options) {
     }
     if (clock.Now() - said < kLinePause) continue;
     said = clock.Now();
-    std::fprintf(stderr, "waits: %s\n", Printable(waits).c_str());
+    std::fprintf(stderr, "waiting: %s\n", Printable(waits).c_str());
   }
   return kExitInterrupted;
 }
@@ -232,6 +248,8 @@ void RegisterUpgradeCommands(Command app) {
   check.AddFlag("--wait", &options->wait, "Wait until a restart is safe");
   check.OnRun([options] { return CheckUpgrade(*options); });
   check.Footer(
+      "VERSION compares a node's metadata level with this command's; releases of the same level\n"
+      "are not told apart.\n"
       "Exit code: 0 safe to restart, 4 not safe now.\n"
       "Examples:\n"
       "  quorate upgrade check\n"

@@ -8,6 +8,7 @@
 #include "absl/strings/str_format.h"
 #include "admin/nodes.h"
 #include "admin/topics.h"
+#include "base/printable.h"
 #include "base/status_macros.h"
 #include "cli/broker/listed_moves.h"
 #include "cli/cluster/freshness.h"
@@ -115,16 +116,16 @@ void PrintAsJson(const ClusterView& view, ClusterHealth health) {
 
 std::string StateOf(const ClusterView& view, int32_t broker, bool fenced) {
   if (view.fresh.ok()) return fenced ? "fenced" : "up";
-  return view.reachable.contains(broker) ? "reachable" : "no answer";
+  return view.reachable.contains(broker) ? "reachable" : "unreachable";
 }
 
 void PrintAsTable(const ClusterView& view, ClusterHealth health) {
-  PrintLine(absl::StrFormat("Cluster %s: %d topics, %d partitions", view.cluster.cluster_id,
-                            health.topics, health.partitions));
+  PrintLine(absl::StrFormat("Cluster %s: %s, %s", view.cluster.cluster_id,
+                            Counted(health.topics, "topic"), Counted(health.partitions, "partition")));
   PrintLine(absl::StrFormat(
       "Partitions without leader: %d, under-replicated: %d%s", health.leaderless,
       health.under_replicated,
-      view.moves.size() == 0 ? "" : absl::StrFormat(", moving: %d", view.moves.size())));
+      view.moves.size() == 0 ? "" : absl::StrFormat(", being reassigned: %d", view.moves.size())));
   std::vector<std::vector<std::string>> rows;
   for (const auto& broker : view.cluster.brokers) {
     const BrokerLoad& load = health.load[broker.broker_id];

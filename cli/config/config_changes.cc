@@ -71,7 +71,7 @@ absl::StatusOr<std::vector<ConfigEdit>> ChangesOf(const ConfigOptions& options) 
   return absl::InvalidArgumentError(
       options.kafka_output ? "At least one of --add-config, --add-config-file, or --delete-config "
                              "must be specified with --alter"
-                           : "which settings? Give key=value");
+                           : "no setting is given; give key=value");
 }
 
 // What a setting is called for the others, if that is what is wrong with its name.
@@ -130,7 +130,7 @@ absl::Status CheckKeys(const ConfigOwner& owner, const std::vector<ConfigEdit>& 
     if (!of_topic && (NodeSettings().Find(change.key) != nullptr || IsListenerTlsKey(change.key)))
       continue;
     return NotThere(
-        of_topic ? "setting of topics" : "setting of brokers that changes while they run",
+        of_topic ? "topic config" : "dynamic broker config",
         change.key, names);
   }
   return absl::OkStatus();

@@ -198,7 +198,7 @@ absl::Status DescribeOwnerConfigs(BrokerClients& clients, const ConfigOwner& own
   if (configs.empty() && !options.settings.empty()) return absl::OkStatus();
   if (configs.empty()) {
     PrintLine(absl::StrFormat("Nothing is set for %s%s", owner.Text(),
-                              owner.is_all_brokers() ? "" : "; --all shows what counts"));
+                              owner.is_all_brokers() ? "" : "; --all also shows the defaults"));
     return absl::OkStatus();
   }
   std::vector<std::vector<std::string>> rows;

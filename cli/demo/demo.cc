@@ -191,7 +191,7 @@ absl::Status Demo::ProduceAll() {
         absl::StrFormat("%d records not delivered: %s", not_delivered_, first_failure_));
   }
   if (acked_ + not_delivered_ < total) {
-    failures_.push_back(absl::StrFormat("%d records never reported", total - acked_));
+    failures_.push_back(absl::StrFormat("%d records got no delivery report", total - acked_));
   }
   return absl::OkStatus();
 }
@@ -231,10 +231,10 @@ absl::Status Demo::ConsumeAll() {
   Q_RETURN_IF_ERROR(ConsumeUntil(*check_, total / 2));
   const int64_t first = check_->records();
   Q_RETURN_IF_ERROR(ConsumeUntil(*check_, total));
-  SayDemoStep(absl::StrFormat("  group %s: %d records, restart, %d records", kGroup, first,
+  SayDemoStep(absl::StrFormat("  group %s read %d records, restarted, and read %d more", kGroup, first,
                               check_->records() - first));
   if (!check_->ok()) {
-    failures_.push_back(absl::StrFormat("%d lost, %d twice, %d out of order, %d with other bytes",
+    failures_.push_back(absl::StrFormat("%d lost, %d duplicated, %d out of order, %d corrupted",
                                         check_->lost(), check_->duplicates(), check_->misordered(),
                                         check_->foreign()));
   }
@@ -249,7 +249,7 @@ absl::Status Demo::Run() {
   for (const PackageStanza& stanza : input_) {
     input_bytes_ += static_cast<int64_t>(stanza.name.size() + stanza.text.size());
   }
-  SayDemoStep(absl::StrFormat("Input: %d stanzas of the package index, %.1f MB", input_.size(),
+  SayDemoStep(absl::StrFormat("Input: %d records from the package index, %.1f MB", input_.size(),
                               static_cast<double>(input_bytes_) / 1e6));
   Q_RETURN_IF_ERROR(CreateTopic());
   SayDemoStep("Producing (idempotent, acks=all):");
@@ -269,10 +269,10 @@ void Demo::PrintSummary() {
                       produce_seconds_));
   SayDemoStep(absl::StrFormat("  longest ack gap    %d ms (%d ms within one partition)",
                               acks_.longest_gap_ms(), acks_.longest_partition_gap_ms()));
-  SayDemoStep(absl::StrFormat("  leaders moved      %d", moved.moves));
+  SayDemoStep(absl::StrFormat("  leader changes     %d", moved.moves));
   for (const std::string& line : moved.chain) SayDemoStep("    " + line);
   if (check_) {
-    SayDemoStep(absl::StrFormat("  lost %d, twice %d, out of order %d, other bytes %d",
+    SayDemoStep(absl::StrFormat("  lost %d, duplicated %d, out of order %d, corrupted %d",
                                 check_->lost(), check_->duplicates(), check_->misordered(),
                                 check_->foreign()));
   }

@@ -175,7 +175,7 @@ void PrintPositions(const GroupView& view) {
       rows.back().back() = Counted(readers, "member");
   }
   PrintTable(
-      {"TOPIC", "PARTITION", view.is_share() ? "START" : "COMMITTED", "END", "LAG", "READ BY"},
+      {"TOPIC", "PARTITION", view.is_share() ? "START" : "COMMITTED", "END", "LAG", "CONSUMER"},
       rows);
 }
 

@@ -34,10 +34,10 @@ std::string ChangeText(const GroupPlace& at, int64_t offset, bool is_kept) {
       at.share_lag ? std::max<int64_t>(at.end - at.committed - *at.share_lag, 0) : 0;
   if (offset <= at.committed) {
     const int64_t again = at.committed - offset + finished;
-    return again == 0 ? "-" : absl::StrFormat("%d again", again);
+    return again == 0 ? "-" : absl::StrFormat("%d replayed", again);
   }
   if (finished == 0) return absl::StrFormat("%d skipped", offset - at.committed);
-  return absl::StrFormat("up to %d skipped, up to %d again",
+  return absl::StrFormat("up to %d skipped, up to %d replayed",
                          std::min(offset - at.committed, at.lag()),
                          std::min(finished, std::max<int64_t>(at.end - offset, 0)));
 }
@@ -52,7 +52,7 @@ void ShowPlans(const Plans& plans) {
                       ChangeText(at, offset, plan.kept.contains(name))});
     }
   }
-  PrintTable({"GROUP", "TOPIC", "PARTITION", "COMMITTED", "GOES ON AT", "READS"}, rows);
+  PrintTable({"GROUP", "TOPIC", "PARTITION", "COMMITTED", "NEW OFFSET", "RECORDS"}, rows);
 }
 
 void PrintResetAsJson(const Plans& plans, bool dry_run) {
@@ -98,7 +98,7 @@ absl::Status Commit(BrokerClients& clients, Plans* plans) {
                              kafka::ErrorFor(status) == kafka::KafkaError::kNonEmptyGroup;
     failed.push_back(
         absl::StrFormat("group '%s': %s", group,
-                        has_members ? "it has members by now" : std::string(status.message())));
+                        has_members ? "a consumer has joined it meanwhile" : std::string(status.message())));
     first.Update(absl::Status(status.code(), failed.back()));
     return true;
   });
@@ -123,7 +123,7 @@ int Reset(BrokerClients& clients, const GroupOptions& options, const ResetWish& 
   for (const auto& [group, plan] : *plans) {
     if (plan.missing.empty() || options.kafka_output) continue;
     Note(absl::StrFormat(
-        "note: %s. This makes it%s", plan.missing,
+        "note: %s. The reset creates it%s", plan.missing,
         options.is_share ? " as a share group" : "; for a share group, add --share"));
   }
   const bool only_shows = options.dry_run || (options.kafka_output && !options.yes);
@@ -142,9 +142,9 @@ int Reset(BrokerClients& clients, const GroupOptions& options, const ResetWish& 
   } else if (!is_table) {
     PrintOffsets(*plans, options);
   } else {
-    PrintLine(options.dry_run ? "Nothing is changed yet; --yes in place of --dry-run does it"
+    PrintLine(options.dry_run ? "Nothing was changed. To apply this, replace --dry-run with --yes"
               : CommandGaps()->empty() ? "Done"
-                                       : "Done in part");
+                                       : "Partly done");
   }
   return kExitDone;
 }

@@ -161,7 +161,7 @@ absl::StatusOr<OffsetGoal> ParseGoal(const GoalWords& words, WallMillis now) {
   return absl::InvalidArgumentError(
       given.empty()
           ? absl::StrFormat("the target offset is missing. Give %s", kGoals)
-          : absl::StrFormat("%s are several places; give one", absl::StrJoin(given, ", ")));
+          : absl::StrFormat("%s exclude each other; give only one", absl::StrJoin(given, ", ")));
 }
 
 absl::StatusOr<std::vector<OffsetLine>> ParseOffsetLines(const std::vector<std::string>& lines,

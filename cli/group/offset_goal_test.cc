@@ -25,7 +25,7 @@ TEST(OffsetGoalTest, EachOptionIsOneGoal) {
 TEST(OffsetGoalTest, NoneAndSeveralAreRefused) {
   EXPECT_NE(ParseGoal({}, kNow).status().message().find("--to-earliest"), std::string::npos);
   const auto two = ParseGoal({.to_latest = true, .to_offset = "1"}, kNow);
-  EXPECT_EQ(two.status().message(), "--to-latest, --to-offset are several places; give one");
+  EXPECT_EQ(two.status().message(), "--to-latest, --to-offset exclude each other; give only one");
 }
 
 TEST(OffsetGoalTest, NumbersAreChecked) {

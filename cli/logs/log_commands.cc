@@ -51,6 +51,7 @@ bool IsLockedByKafka(const std::string& path) {
   return is_locked;
 }
 
+// The value in JSON.
 const char* CureText(const LogFinding& finding) {
   switch (finding.cure) {
     case Cure::kNone:
@@ -63,6 +64,12 @@ const char* CureText(const LogFinding& finding) {
       return "remove";
   }
   return "?";
+}
+
+const char* CureTextForPeople(const LogFinding& finding) {
+  if (finding.cure != Cure::kEdit && finding.cure != Cure::kReplace) return CureText(finding);
+  if (finding.lost) return "discard the corrupt records";
+  return finding.cure == Cure::kEdit ? "correct" : "rebuild";
 }
 
 // One run of check or repair.
@@ -78,7 +85,7 @@ class Inspection {
     if (changes) {
       const absl::Status repaired =
           sums_.lost == 0 ||
-                  Confirmed(options_.yes, "Give up " + Counted(sums_.lost, "offset") + "?")
+                  Confirmed(options_.yes, "Discard the records of " + Counted(sums_.lost, "offset") + "?")
               ? Repair()
               : absl::FailedPreconditionError("records would be discarded; --yes confirms");
       if (!repaired.ok()) return ReportError(what, repaired);
@@ -127,7 +134,7 @@ class Inspection {
       return std::vector<std::string>();
     }
     if (!files_.IsDirectory(directory_))
-      return absl::NotFoundError(directory_ + " is no directory");
+      return absl::NotFoundError(directory_ + " is not a directory");
     is_whole_directory_ = true;
     std::vector<std::string> logs;
     for (const std::string& name : names) {
@@ -171,8 +178,8 @@ class Inspection {
     absl::StatusOr<std::unique_ptr<FileLock>> lock = files_.Lock(path);
     if (absl::IsFailedPrecondition(lock.status()) || IsLockedByKafka(path)) {
       return absl::FailedPreconditionError("a node is running on " + directory_ +
-                                           ": stop it first. While it runs, it reads its logs "
-                                           "back by itself (quorate.scrub.interval.ms)");
+                                           ": stop it first. While it runs, it verifies its logs "
+                                           "itself (quorate.scrub.interval.ms)");
     }
     if (!options_.repairs || options_.dry_run) return absl::OkStatus();
     Q_ASSIGN_OR_RETURN(lock_, std::move(lock));
@@ -252,7 +259,7 @@ class Inspection {
           PrintLine(absl::StrFormat("    lost    offsets %d to %d", finding.lost->begin.value(),
                                     finding.lost->end.value() - 1));
         }
-        if (options_.repairs) PrintLine(absl::StrFormat("    repair  %s", CureText(finding)));
+        if (options_.repairs) PrintLine(absl::StrFormat("    repair  %s", CureTextForPeople(finding)));
       }
       for (const std::string& note : report.notes) PrintLine("  note: " + Printable(note));
     }
@@ -271,8 +278,8 @@ class Inspection {
       return PrintLine(
           absl::StrFormat("The repair discarded %s; findings left: %d.", loss, sums_.left));
     }
-    if (sums_.curable == 0) return PrintLine("No repair helps here.");
-    PrintLine(absl::StrFormat("A repair gives up %s.", loss));
+    if (sums_.curable == 0) return PrintLine("These findings cannot be repaired.");
+    PrintLine(absl::StrFormat("A repair would discard %s.", loss));
     if (sums_.lost > 0) {
       PrintLine("If another replica has them, do not repair: start the node, which copies them.");
     }

@@ -59,7 +59,7 @@ absl::Status RunRejoin(const RejoinOptions& options) {
                              {"logs", plan.logs},
                              {"without_other_replica", plan.without_other_replica}});
   } else if (options.dry_run) {
-    PrintLine("Nothing is changed yet; --yes in place of --dry-run does it");
+    PrintLine("Nothing was changed. To apply this, replace --dry-run with --yes");
   } else {
     PrintLine("The logs are quarantined.");
     PrintLine("  next  start the node, which copies its replicas from the other brokers");

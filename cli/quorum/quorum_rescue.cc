@@ -46,8 +46,8 @@ std::vector<std::string> UnknownOf(const RescuePlan& plan) {
   for (const MetadataFind& find : plan.finds) {
     if (find.noted <= newest.copy) continue;
     unknown.push_back(
-        absl::StrFormat("the partitions in %s rest on %d records, of term %d: there "
-                        "was a newer copy",
+        absl::StrFormat("the partitions in %s have seen %d metadata records, up to term %d, so a "
+                        "newer copy existed",
                         find.directory, find.noted.end.value(), find.noted.term.value()));
   }
   for (const NodeId id : plan.unseen) {
@@ -139,7 +139,7 @@ absl::Status RunRescue(const RescueOptions& options) {
   if (as_json) {
     PrintJson(RescuePlanJson(plan, options.dry_run));
   } else if (options.dry_run) {
-    PrintLine("Nothing is changed yet; --yes in place of --dry-run does it");
+    PrintLine("Nothing was changed. To apply this, replace --dry-run with --yes");
   } else {
     PrintLine(absl::StrFormat("Node %d is the only voter now.", config.node_id.value()));
     PrintLine("  next  start it, then the other nodes one by one; on each other controller:");

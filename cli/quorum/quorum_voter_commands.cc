@@ -181,7 +181,7 @@ void RegisterVoterCommands(Command quorum) {
     const absl::StatusOr<VoterChange> change = NewVoter(*add);
     return RunVoterChange(
         "quorum add-voter", *add, change,
-        change.ok() ? absl::StrFormat("Node %d votes", change->voter.node.value()) : "");
+        change.ok() ? absl::StrFormat("Node %d is now a voter", change->voter.node.value()) : "");
   });
   command.Footer(
       "Examples:\n  quorate quorum add-voter -c server.properties   # on the new controller\n"
@@ -195,7 +195,7 @@ void RegisterVoterCommands(Command quorum) {
   command.Get("--id").Required();
   command.OnRun([remove] {
     return RunVoterChange("quorum remove-voter", *remove, LeavingVoter(*remove),
-                          absl::StrFormat("Node %d votes no more", remove->id));
+                          absl::StrFormat("Node %d is no longer a voter", remove->id));
   });
   command.Footer(
       "If you remove the active controller, it transfers leadership to another voter.\n"

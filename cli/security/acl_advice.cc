@@ -92,7 +92,7 @@ absl::StatusOr<Remembered> ReadRemembered(BrokerClients& clients) {
       continue;
     }
     if (all.missing.empty()) first = used.status();
-    all.missing.push_back(absl::StrFormat("broker %d did not tell: %s", id,
+    all.missing.push_back(absl::StrFormat("broker %d did not respond: %s", id,
                                           Printable(std::string(used.status().message()))));
   }
   if (all.missing.size() == clients.brokers().size()) return first;
@@ -176,7 +176,7 @@ int PrintSuggestions(const AclOptions& options, const Remembered& all,
   for (const std::string& command : CommandsFor(missing, options.client)) PrintLine(command);
   for (const std::string& line : denied) PrintLine("# " + line);
   if (missing.empty() && denied.empty() && all.missing.empty()) {
-    PrintLine("# no rule is missing for what clients have done since " + TimeText(all.since));
+    PrintLine("# no ACL is missing for what clients have done since " + TimeText(all.since));
   } else {
     PrintLine("# for what clients have done since " + TimeText(all.since));
   }
@@ -252,7 +252,7 @@ int WithRights(const AclOptions& options, std::string_view what, Action action) 
 }  // namespace
 
 int SuggestAcls(const AclOptions& options) {
-  return WithRights(options, "no rules to suggest",
+  return WithRights(options, "no ACLs suggested",
                     [&](const Remembered& all, const std::vector<Acl>& rules) {
                       return PrintSuggestions(options, all, rules);
                     });

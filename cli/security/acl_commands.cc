@@ -29,7 +29,7 @@ namespace {
 using nlohmann::json;
 
 int ListAcls(const AclOptions& options) {
-  constexpr char kWhat[] = "rules not listed";
+  constexpr char kWhat[] = "ACLs not listed";
   AclFilter filter;
   if (!options.user.empty()) filter.principal = PrincipalOf(options.user);
   const auto acls = RunOnce(options.client, ReadAcls, filter);
@@ -79,7 +79,7 @@ absl::Status CheckCanMatch(const Acl& acl, const ClientOptions& client) {
 }
 
 int AddAcls(const AclOptions& options) {
-  constexpr char kWhat[] = "no rule added";
+  constexpr char kWhat[] = "no ACL added";
   const auto rules = RulesToAdd(options);
   if (!rules.ok()) return ReportUsage(kWhat, rules.status());
   if (const absl::Status valid = CheckNewAcls(*rules, options.client); !valid.ok())
@@ -93,7 +93,7 @@ int AddAcls(const AclOptions& options) {
 }
 
 int RemoveAcls(const AclOptions& options) {
-  constexpr char kWhat[] = "no rule removed";
+  constexpr char kWhat[] = "no ACL removed";
   const auto filters = RulesToRemove(options);
   if (!filters.ok()) return ReportUsage(kWhat, filters.status());
   if (options.plan) return PlanAcls(options, {}, *filters);

@@ -117,7 +117,7 @@ Status Read(BrokerClients& clients) {
     if (!certificates.ok() || !rights.ok()) {
       const absl::Status& why = certificates.ok() ? rights.status() : certificates.status();
       status.problems.push_back(
-          absl::StrFormat("broker %d did not tell: %s", id, std::string(why.message())));
+          absl::StrFormat("broker %d was not checked: %s", id, std::string(why.message())));
       continue;
     }
     AddCertificates(id, *certificates, now_ms, &status);
@@ -173,7 +173,7 @@ void PrintSecurityStatus(const Status& status) {
   for (const std::string& problem : status.problems) PrintLine(problem);
   if (status.problems.empty() && status.stranger_rows.empty()) {
     PrintLine("");
-    PrintLine("Nothing is open, and no certificate ends soon.");
+    PrintLine("No security gaps were found, and no certificate expires soon.");
   }
 }
 

@@ -67,7 +67,7 @@ int ListUsers(const UserOptions& options) {
   if (options.client.json()) {
     PrintJson(json{{"schema", "quorate.user.list/1"}, {"users", users}});
   } else {
-    PrintTable({"USER", "LOGS IN BY"}, rows);
+    PrintTable({"USER", "MECHANISMS"}, rows);
   }
   return kExitDone;
 }

@@ -130,11 +130,11 @@ int Create(const TopicOptions& options) {
     } else if (options.kafka_output) {
       PrintLine(absl::StrFormat("Created topic %s.", topic.name));
     } else if (topic.num_partitions < 0) {  // the user may not describe it
-      PrintLine((options.dry_run ? "Could create topic " : "Created topic ") + topic.name);
+      PrintLine((options.dry_run ? "Would create topic " : "Created topic ") + topic.name);
     } else {
-      PrintLine(absl::StrFormat("%s topic %s: %d partitions, replication factor %d",
-                                options.dry_run ? "Could create" : "Created", topic.name,
-                                topic.num_partitions, topic.replication_factor));
+      PrintLine(absl::StrFormat("%s topic %s: %s, replication factor %d",
+                                options.dry_run ? "Would create" : "Created", topic.name,
+                                Counted(topic.num_partitions, "partition"), topic.replication_factor));
     }
     return +kExitDone;
   });
@@ -174,7 +174,7 @@ std::vector<std::string> RisksOf(BrokerClients& clients, const TopicOptions& opt
     lines.push_back(std::move(line));
   if (options.partitions > static_cast<int>(stakes->partitions.size())) {
     lines.push_back(
-        absl::StrFormat("%d partitions, in place of %d: new records of most keys go to another "
+        absl::StrFormat("%d partitions instead of %d: new records of most keys go to another "
                         "partition than the older ones, so their order is lost; applications with "
                         "state per partition, such as Kafka Streams, must rebuild it",
                         options.partitions, stakes->partitions.size()));
@@ -226,7 +226,7 @@ int AlterOneTopic(const TopicOptions& options) {
                      {"name", options.topic},
                      {"dry_run", options.dry_run}});
     if (!options.client.json() && !options.kafka_output) {
-      PrintLine(absl::StrFormat("%s topic %s", options.dry_run ? "Could alter" : "Altered",
+      PrintLine(absl::StrFormat("%s topic %s", options.dry_run ? "Would alter" : "Altered",
                                 options.topic));
       if (options.dry_run) {
         for (const std::string& line : RisksOf(client, options, *edits))

@@ -167,8 +167,8 @@ void TellNamesakes(const TopicOptions& options) {
   for (const DeletedTopicView& topic : *topics) {
     if (topic.name != options.topic || std::exchange(skips_first, false)) continue;
     PrintLine(absl::StrFormat(
-        "One more of that name was deleted earlier, at %s. For that one: %s, which gives this one "
-        "another name",
+        "Another topic of this name was deleted at %s. This command restores it, and renames the "
+        "current one: %s",
         TimeText(topic.deleted_ms),
         Suggest(options.client,
                 Suggestion("topic restore {topic} --id {id}", topic.name, topic.id.ToString()))));
@@ -235,7 +235,7 @@ int ListDeletedTopics(const TopicOptions& options) {
     return kExitDone;
   }
   if (topics->empty()) {
-    PrintLine("No deleted topic can come back");
+    PrintLine("There are no deleted topics to restore");
     return kExitDone;
   }
   std::vector<std::vector<std::string>> rows;
@@ -259,7 +259,7 @@ absl::Status RestoreDisplaced(BrokerChannel& client, const std::vector<Displaced
                           Suggest(options, Suggestion("topic restore {topic}", topic.name_now))));
     }
     if (!options.json())
-      PrintLine(absl::StrFormat("What was written meanwhile is in topic %s", topic.name_now));
+      PrintLine(absl::StrFormat("The records that were written since the deletion are in topic %s", topic.name_now));
   }
   return absl::OkStatus();
 }

@@ -106,7 +106,7 @@ void PrintDescription(const TopicDescription& topic, const std::vector<Described
   for (const auto& p : topic.partitions) {
     const ListedMoves::Move move = moves.Of(topic.name.value_or(""), p.partition_index);
     if (!move.adding.empty() || !move.removing.empty()) {
-      moving.push_back(absl::StrFormat("Partition %d moves: coming %s, leaving %s",
+      moving.push_back(absl::StrFormat("Partition %d is being reassigned: adding replicas %s, removing replicas %s",
                                        p.partition_index, JoinIds(move.adding),
                                        JoinIds(move.removing)));
     }

@@ -32,7 +32,7 @@ using kafka::KafkaError;
 using nlohmann::json;
 
 constexpr char kCleanupPolicy[] = "cleanup.policy";
-constexpr char kKeepsAll[] = "its cleanup.policy does not let records be deleted";
+constexpr char kKeepsAll[] = "its cleanup.policy does not allow deleting records";
 
 // An offset, or "latest" for all records there are.
 absl::StatusOr<int64_t> ParseBefore(const std::string& text) {
@@ -77,7 +77,7 @@ absl::Status TrimAt(BrokerClients& clients, int32_t leader, const std::vector<in
     } else if (first.ok()) {
       const char* why = error == KafkaError::kPolicyViolation ? kKeepsAll
                         : error == KafkaError::kOffsetOutOfRange
-                            ? "it ends before that offset; -p names another one"
+                            ? "that offset is beyond its end; select other partitions with -p"
                             : "";
       first =
           kafka::KafkaStatus(error, absl::StrFormat("partition %d: %s", partition,
@@ -114,7 +114,7 @@ absl::StatusOr<std::map<int32_t, TrimPreview>> TrimPreviewsOf(
     if (before > position.end) {
       return kafka::KafkaStatus(
           KafkaError::kOffsetOutOfRange,
-          absl::StrFormat("partition %d: it ends before that offset, at %d; -p names another one",
+          absl::StrFormat("partition %d: that offset is beyond its end offset, %d; select other partitions with -p",
                           name.second, position.end));
     }
     const int64_t wanted = before == kLatest ? position.end : before;
@@ -167,8 +167,8 @@ void PrintTrimResult(const std::map<int32_t, TrimPreview>& previews, bool all_as
                           {"all_groups_asked", all_asked},
                           {"partitions", partitions}});
   }
-  PrintTable({"PARTITION", "BEGINS-AT", "WOULD-BEGIN-AT", "OFFSETS-GONE", "UNREAD-BY"}, rows);
-  if (!all_asked) PrintLine("Not all groups were asked how far they have read");
+  PrintTable({"PARTITION", "START", "NEW-START", "DELETED", "NOT-CONSUMED-BY"}, rows);
+  if (!all_asked) PrintLine("The offsets of some groups could not be read");
 }
 
 int PreviewTrim(const TopicOptions& options, int64_t before, const std::string& what) {
@@ -184,7 +184,7 @@ int PreviewTrim(const TopicOptions& options, int64_t before, const std::string& 
     if (options.client.json()) return absl::OkStatus();
     Q_ASSIGN_OR_RETURN(const TopicStakes stakes, StakesOf(clients, options.topic));
     AddGaps(stakes.missing, CommandGaps());
-    PrintLine("Of the whole topic:");
+    PrintLine("The whole topic:");
     for (const std::string& line : InWords(stakes, PosixClock().WallNow())) {
       PrintLine("  " + Printable(line));
     }
@@ -224,7 +224,7 @@ void PrintTrimResult(const std::map<int32_t, int64_t>& starts, const TopicOption
   for (const auto& [partition, start] : starts) {
     rows.push_back({std::to_string(partition), std::to_string(start)});
   }
-  PrintTable({"PARTITION", "BEGINS-AT"}, rows);
+  PrintTable({"PARTITION", "START"}, rows);
 }
 
 }  // namespace

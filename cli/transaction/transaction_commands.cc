@@ -83,7 +83,7 @@ void PrintTransactions(const std::vector<DescribedTransaction>& states,
          TransactionPartitionsText(state)});
   }
   PrintTable(
-      {"TRANSACTIONAL-ID", "STATE", "BEGAN-BEFORE", "TIMEOUT", "PRODUCER", "EPOCH", "PARTITIONS"},
+      {"TRANSACTIONAL-ID", "STATE", "AGE", "TIMEOUT", "PRODUCER", "EPOCH", "PARTITIONS"},
       rows);
 }
 

@@ -70,7 +70,7 @@ void PrintMoves(const json& moves, const ClientOptions& client) {
 void PrintWaysToFreeSpace(int64_t deleted, const ClientOptions& client) {
   if (deleted > 0) {
     PrintLine(
-        absl::StrFormat("Besides, %s of deleted topics, which go first when space runs low: %s",
+        absl::StrFormat("Deleted topics use another %s, which is freed first when space runs low: %s",
                         SizeText(deleted), Suggest(client, Suggestion("topic list --deleted"))));
   }
   PrintLine("To free space: " + Suggest(client,

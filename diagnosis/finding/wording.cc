@@ -36,7 +36,7 @@ std::string SenderText(const std::set<ClientName>& clients) {
   if (clients.empty()) return "other clients (more than a broker tells apart)";
   const ClientName& first = *clients.begin();
   return (first.id.empty() ? "a client at " : "client ") + ClientText(first) +
-         (clients.size() > 1 ? absl::StrFormat(" and %d more hosts", clients.size() - 1) : "");
+         (clients.size() > 1 ? " and " + Counted(std::ssize(clients) - 1, "more host") : "");
 }
 
 template <typename Range, typename Text>

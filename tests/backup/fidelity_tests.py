@@ -122,4 +122,4 @@ def test_a_backup_that_retention_overtakes(site, rate):
         output = site.run("backup", "create", site.target, "--rate", rate, "--timeout", "5s",
                           code=0 if rate == "130kB" else 3)
     assert not any(one.exception() for one in load)
-    assert "retrying" in output and ("cannot gain on retention" in output) == (rate == "20kB")
+    assert "retrying" in output and ("slower than retention" in output) == (rate == "20kB")

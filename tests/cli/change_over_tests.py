@@ -45,7 +45,7 @@ def test_an_open_cluster_becomes_a_protected_one(fixture):
     done = subprocess.run(["sh", "-c", commands.replace("quorate acl", f"{BINARY} acl")],
                           check=False, capture_output=True, text=True)
     check(done.returncode == 0, done.stderr)
-    check("no rule is missing" in suggestions(), suggestions())
+    check("no ACL is missing" in suggestions(), suggestions())
     # Rights count, and the open listener goes.
     cluster.restart_each(lambda node: listeners(node, is_open=False), *admin)
     count = new.stop()

@@ -61,7 +61,7 @@ def test_topic_trim(fixture):
     check(code == 1 and "--yes" in err and len(consume_lines(node, "t")) == 10, f"{code}: {err}")
     check(trim(node, "t", "4", "--yes")[0] == 0, "not trimmed")
     check(consume_lines(node, "t") == [str(i) for i in range(4, 10)], "other records")
-    for wrong, why in ("11", "it ends before"), ("soon", "latest"):
+    for wrong, why in ("11", "beyond its end"), ("soon", "latest"):
         code, err = trim(node, "t", wrong, "--yes")
         check(code != 0 and why in err, f"{wrong}: {code}: {err}")
     code, err = trim(node, "t", "5", "--yes", "-p", "7")

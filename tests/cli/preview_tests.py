@@ -28,7 +28,7 @@ def test_every_config_preview_counts_the_records_that_would_expire(fixture):
     for line, words in ((f"metadata undo {record}", "3 records are too old"),
                         ("config set --broker-defaults log.retention.ms=1", "2 records are too"),
                         ("config set --broker 1 log.retention.ms=1", "2 records are too old"),
-                        ("config unset -t own retention.ms", "own keeps records: 2 days,"),
+                        ("config unset -t own retention.ms", "own keeps records: 2 days ("),
                         ("topic alter own -c cleanup.policy=compact", "none without a key")):
         text = on(node, *line.split(), "--dry-run")
         check(words in text and text.count(" keeps ") == 1, f"{line}: {text}")

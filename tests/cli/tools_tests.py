@@ -53,7 +53,7 @@ def test_a_lost_quorum_is_told(fixture):
     check(code == 0 and out.count(" up ") == 2, f"before: {code} {out} {err}")
     node.kill()
     code, out, err = on(other, "cluster", "info")
-    check(code == 3 and " up " not in out and "no answer" in out, f"after: {code} {out}")
+    check(code == 3 and " up " not in out and "unreachable" in out, f"after: {code} {out}")
     check("no controller is active" in err and "status -c " in err, err)
     code, out, _ = on(other, "cluster", "info", "-o", "json")
     state = json.loads(out)

@@ -132,7 +132,7 @@ def test_why_group_finds_who_disturbs_it(fixture):
     check("6 times" in found["what"] and "3 times" in found["because"], found)
     node.kill()
     code, out, err = quorate("why", node.data)
-    check(code == 0 and "it remembers, since" in out and "Group billing rebalanced" in out,
+    check(code == 0 and "recorded by this node, since" in out and "Group billing rebalanced" in out,
           f"its disk: {out} {err}")
 
 
@@ -183,8 +183,8 @@ def test_why_tells_who_deleted_what_nobody_had_read(fixture):
     leave(node, "orders", "billing", 1)
     time.sleep(1.2)  # as old as the new limit
     shown = on(node, "topic", "alter", "orders", "-c", "retention.ms=1000", "--dry-run")
-    check("351 records are too old for that" in shown and "in place of: 7 days" in shown, shown)
-    check("read by billing: no members now, lag 350" in shown, shown)
+    check("351 records are too old for that" in shown and "(before: 7 days)" in shown, shown)
+    check("consumed by group billing: no members, lag 350" in shown, shown)
     on(node, "topic", "alter", "orders", "-c", "retention.ms=1000")
     warned = findings(node, of=("doctor",))["retention-will-delete"]
     check("351 records" in warned["what"] and "none of these is lost" in warned["next"], warned)
@@ -210,10 +210,15 @@ def test_why_names_who_asked_for_too_many_replicas(fixture):
     other = fixture.node("other", node_id=2, controller=node).start()
     create(node, "orders", "--replica-assignment", "1:2")
     on(node, "topic", "alter", "orders", "-c", "min.insync.replicas=2")
+    create(node, "strict", "--replica-assignment", "1:2", "-c", "min.insync.replicas=2")
     other.stop()
     eventually(lambda: "partition-under-min-isr" in findings(node), "it is noticed")
     found = findings(node, "topic", "orders")["partition-under-min-isr"]
     check("min.insync.replicas=2 (before: 1)" in found["because"], found)
+    text = on(node, "why", "topic", "strict", code=4)
+    check("when the topic was created" in text and "before:" not in text, text)
+    check(re.search("^ *critical  Clients cannot write to strict/0", text, re.M), text)
+    on(node, "topic", "delete", "strict", "--yes")
     on(node, *found["next"].split()[1:], "--yes")
     check("partition-under-min-isr" not in findings(node), "writes go on")
 
@@ -237,9 +242,9 @@ def test_dry_runs_say_what_is_at_risk(fixture):
     for command in (("delete", "orders"), ("alter", "orders", "-p", "4"),
                     ("trim", "orders", "--before", "latest")):
         shown = on(node, "topic", *command, "--dry-run")
-        check("3 records, the oldest of 2" in shown, shown)
+        check("3 records, the oldest from 2" in shown, shown)
         check("written to " in shown, shown)
-        check("read by billing: no members now, lag 2" in shown, shown)
+        check("consumed by group billing: no members, lag 2" in shown, shown)
         moved = "to another partition than the older ones" in shown
         check(moved == (command[0] == "alter"), shown)
 
@@ -254,7 +259,7 @@ def test_what_is_over_is_no_problem(fixture):
         leave(node, "orders", "billing")
     eventually(lambda: findings(node)["group-rebalances"]["over"], "it came to rest", 60)
     text = on(node, "why")
-    check("was   Group billing rebalanced" in text and "Nothing is wrong now." in text, text)
+    check("resolved  Group billing rebalanced" in text and "Nothing is wrong now." in text, text)
     check("Group billing has no members (lag 17)" in text, text)
 
 

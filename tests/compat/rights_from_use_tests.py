@@ -50,7 +50,7 @@ def all_work(report: Report, entrance: Entrance, clients: list[Client], when: st
 def make_rights(cluster: QuorateCluster, admin: Admin, clients: list[Client]) -> None:
     """Adds what is suggested, and lets the rules count."""
     admin.type("quorate acl suggest | sh")
-    if "no rule is missing" not in (said := admin.type("quorate acl suggest")):
+    if "no ACL is missing" not in (said := admin.type("quorate acl suggest")):
         raise StepFailed(said)
     for client in clients:
         admin.type(f"quorate topic delete {client.name} --yes")
