@@ -1,4 +1,4 @@
-"""Third-party tools against three nodes, across a kill of the leader: docs/outside-tools.md."""
+"""Third-party tools against three nodes, across a leader kill; see outside_tools/README.md."""
 import contextlib
 import json
 import re

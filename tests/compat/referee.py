@@ -3,7 +3,7 @@
 usage: tests/compat/referee --quorate BINARY [--only API,...] [--users] [--all]
        tests/compat/referee --record [--only API,...] [--users]
                                          asks Apache Kafka anew (needs Java)
-       tests/compat/referee --table      writes the table of docs/compatibility.md
+       tests/compat/referee --table      writes the tables of DIFFERENCES.md
 
 Three servers are asked: one anonymously, one by a super user over SASL, and one (--users: only this
 one) whose users need rights. Two more serve the APIs of share groups and streams groups, and
@@ -231,7 +231,7 @@ def replay(binary: str, cases: list[Case], with_users: list[RightsCase], scripts
         for entry in reasons.unused():
             verdict.fail(f"no answer needs the explanation {entry}")
         if page() != PAGE.read_text(encoding="utf-8"):
-            verdict.fail("docs/compatibility.md is outdated: run tests/compat/referee --table")
+            verdict.fail("DIFFERENCES.md is outdated: run tests/compat/referee --table")
     took = time.monotonic() - started
     print(f"referee: {verdict.passed + verdict.failed} questions, {verdict.without_error} answered "
           f"without error by Apache Kafka, {verdict.differing} differ, {took:.0f} s")

@@ -16,7 +16,7 @@ from harness.kafka import KAFKA, schema
 
 HERE = pathlib.Path(__file__).resolve().parent
 DATA = HERE / "referee_explained.toml"
-PAGE = HERE.parent.parent / "docs" / "compatibility.md"
+PAGE = HERE / "DIFFERENCES.md"
 BEGIN, END = "<!-- Written by tests/compat/referee --table. -->\n", "<!-- End -->\n"
 Entry = dict[str, Any]
 OWN_KEYS = 31000  # From here on requests are Quorate's own, and never advertised.
