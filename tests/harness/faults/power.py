@@ -1,4 +1,4 @@
-"""Power cuts of real processes. docs/testing.md compares the two kinds of disk."""
+"""Power cuts of real processes. tests/guarantees/README.md compares the two kinds of disk."""
 import fcntl
 import os
 import pathlib
