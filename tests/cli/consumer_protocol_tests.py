@@ -130,7 +130,7 @@ def test_consumer_protocol_suggested_acls_admit_a_member(fixture):
 
 def test_consumer_protocol_migration_follows_the_manual(fixture):
     node, client = start(fixture)
-    page = pathlib.Path(ROOT, "docs/consumer-protocol.md").read_text()
+    page = pathlib.Path(ROOT, "docs/consumer-groups.md").read_text().split("### Migrate")[1]
     listing, members = (re.search(f"^quorate (group {verb} .*)", page, re.M)[1].split()
                         for verb in ("list", "describe"))
     produce_lines(node, "orders", ["one"])
