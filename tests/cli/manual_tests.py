@@ -27,7 +27,7 @@ def type_on(cluster, node, block):
             node.start(wait=False)
             eventually(lambda: node.node_id in cluster.up(), "the node does not join")
             continue
-        line = line.replace("my-cluster", CLUSTER).replace("/var/lib", node.directory)
+        line = line.replace("$CLUSTER_ID", CLUSTER).replace("/var/lib", node.directory)
         done = subprocess.run(["bash", "-ec", f'quorate() {{ "$0" "$@"; }}; {line}',
                                os.path.abspath(BINARY)],
                               cwd=node.directory, capture_output=True, text=True, timeout=60,
