@@ -11,6 +11,19 @@ PAGE = ROOT / "docs/commands.md"
 INTRODUCTION = """# Command reference
 
 This page is generated from `quorate COMMAND --help` by `tests/docs/update`. Do not edit it.
+`quorate help COMMAND` prints the same help.
+
+| To | Use |
+|---|---|
+| Choose brokers (default: `localhost:9092`) | `--bootstrap-server` or `QUORATE_BOOTSTRAP_SERVER` |
+| Load client settings and credentials | `--command-config FILE` or `QUORATE_COMMAND_CONFIG` |
+| Preview a change and its risks | `--dry-run`, on most commands that change something |
+| Print JSON | `-o json` |
+| Check a command line without running it | `quorate --check-usage COMMAND...` |
+
+A command that completes without some broker, partition or group names it and exits with 5, unless
+it has findings (4) or fails. Most also have a `missing` array in JSON. Topics and groups that you
+may not describe are omitted without notice. The `kafka-*` names keep Kafka's exit codes.
 """
 OPTION = re.compile(rf"^  -.*\n(?: {{{INDENT}}}.*\n)*", re.M)
 COMMON_USES_MIN = 20  # An option with the same help in this many commands is explained once.
