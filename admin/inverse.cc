@@ -86,22 +86,22 @@ absl::Status Add(const PartChange& change, Inverse* inverse) {
       if (change.kind == PartChange::Kind::kRemoved) old.value = ToString(field.now.value);
       if (field.before) old.value = ToString(*field.before);
     }
-    inverse->words.push_back(old.value ? absl::StrFormat("%s: set to %s again", name, *old.value)
-                                       : absl::StrFormat("%s: not set any more", name));
+    inverse->words.push_back(old.value ? absl::StrFormat("%s: revert to %s", name, *old.value)
+                                       : absl::StrFormat("%s: remove the config", name));
     inverse->settings.push_back(std::move(old));
     return absl::OkStatus();
   }
   if (parts[0] == "topics" && parts.size() == 2) {
     if (change.kind == PartChange::Kind::kCreated) {
       inverse->topics_to_delete.push_back(parts[1]);
-      inverse->words.push_back(absl::StrFormat("%s: deleted, with all its records", name));
+      inverse->words.push_back(absl::StrFormat("%s: delete the topic and all its records", name));
       return absl::OkStatus();
     }
     if (change.kind == PartChange::Kind::kRemoved) {
       const auto uuid = TopicIdIn(change);
       if (!uuid) return absl::InternalError("a topic without an id");
       inverse->topics_to_restore.emplace_back(parts[1], *uuid);
-      inverse->words.push_back(absl::StrFormat("%s: comes back, with its records", name));
+      inverse->words.push_back(absl::StrFormat("%s: restore the topic and its records", name));
       return absl::OkStatus();
     }
     return CannotUndo(absl::StrFormat("%s: partitions cannot be removed", name));
@@ -146,8 +146,8 @@ absl::Status CheckUntouched(MetadataPast* past, LogIndex behind, const PartChang
   return walk.GoTo(std::nullopt, [&](const PastChange& later) {
     for (const PartChange& one : ChangesIn(later.before, later.after, later.delta, change.path)) {
       if (one.path != change.path) continue;
-      return CannotUndo(absl::StrFormat("record %d changed %s since (%s): %s",
-                                        later.records.front().value(), change.path.ToShortString(),
+      return CannotUndo(absl::StrFormat("%s was changed again at offset %d (%s): %s",
+                                        change.path.ToShortString(), later.records.front().value(),
                                         InWords(one), AdviceOnConflict(change, one, options)));
     }
     return absl::OkStatus();
@@ -188,12 +188,13 @@ absl::StatusOr<Inverse> InverseOf(MetadataPast* past, LogIndex index, const std:
     end = batch.end();
     return absl::StatusOr<bool>(false);
   }));
-  if (!end) return absl::OutOfRangeError(absl::StrFormat("there is no record %d", index.value()));
+  if (!end)
+    return absl::OutOfRangeError(absl::StrFormat("the log has no offset %d", index.value()));
   Q_RETURN_IF_ERROR(walk.GoTo(*end, [&](const PastChange& change) {
     changes = ChangesIn(change.before, change.after, change.delta, StatePath());
     return absl::OkStatus();
   }));
-  if (changes.empty()) return CannotUndo("that record changed nothing");
+  if (changes.empty()) return CannotUndo("the record at that offset changed nothing");
   Inverse inverse;
   for (const PartChange& change : changes) {
     if (GoesWithATopic(change, changes)) continue;

@@ -109,8 +109,7 @@ ControllerService::Outcome ControllerService::CreateTopics(const pb::CreateTopic
   c_.topics_.Create(request, changes, response,
                     BudgetOf(request.caller(), request.validate_only()));
   return Purpose{"CreateTopics",
-                 (request.automatic() ? cause_text::kAutoCreated : cause_text::kRequested) +
-                     NamesOf(request.topics()),
+                 request.automatic() ? cause_text::kAutoCreated + NamesOf(request.topics()) : "",
                  request.validate_only()};
 }
 

@@ -41,17 +41,16 @@ absl::Status PastWalk::GoTo(std::optional<LogIndex> index, PastChangeSink on_cha
     }
     if (first != image_.index()) {
       return absl::StatusOr<bool>(absl::DataLossError(
-          absl::StrFormat("the state at index %d is not continued by the log, which resumes at %d",
+          absl::StrFormat("the state at offset %d is not continued by the log, which resumes at %d",
                           image_.index().value(), first.value())));
     }
     const absl::Status status = Take(batch, on_change);
     return status.ok() ? absl::StatusOr<bool>(true) : absl::StatusOr<bool>(status);
   }));
   if (index && !next_time_ && image_.index() < *index) {
-    return absl::OutOfRangeError(
-        absl::StrFormat("there is no record %d yet: the log ends before "
-                        "record %d, the last one is of %s",
-                        index->value(), image_.index().value(), TimeText(last_time_)));
+    return absl::OutOfRangeError(absl::StrFormat(
+        "offset %d does not exist yet: the log end offset is %d, and the last record is from %s",
+        index->value(), image_.index().value(), TimeText(last_time_)));
   }
   return absl::OkStatus();
 }
@@ -117,18 +116,18 @@ void MetadataPast::NoteKnownSince() {
 }
 
 std::string MetadataPast::KnownSinceText() const {
-  return absl::StrFormat("known since record %d (%s)", known_since_.index.value(),
+  return absl::StrFormat("history starts at offset %d (%s)", known_since_.index.value(),
                          TimeText(known_since_.time));
 }
 
 absl::Status MetadataPast::UnknownBefore() const {
   if (snapshots_.empty()) {
     return absl::DataLossError(absl::StrFormat(
-        "the log begins at record %d, and no snapshot that can be read tells what was before",
+        "the log starts at offset %d, and no readable snapshot has the state before it",
         log_->begin().value()));
   }
-  return absl::OutOfRangeError(absl::StrFormat(
-      "%s: what was before is neither in this log nor in a snapshot", KnownSinceText()));
+  return absl::OutOfRangeError(
+      absl::StrFormat("%s: earlier states are no longer retained", KnownSinceText()));
 }
 
 absl::StatusOr<std::optional<LogIndex>> MetadataPast::Find(const Moment& moment) const {

@@ -108,13 +108,13 @@ class MetadataPast {
 
   // By what is known of the snapshots: one that turns out to be damaged moves it.
   const KnownSince& known_since() const { return known_since_; }
-  // "known since record 812 (2026-12-19T03:14:07.120Z)".
+  // "history starts at offset 812 (2026-12-19T03:14:07.120Z)".
   std::string KnownSinceText() const;
   MetadataLogScan& log() const { return *log_; }
 
   // The record before which `moment` lies; nullopt: the end of the log. Of a time this is the first
   // record that was appended then or later (see MetadataLogScan::SegmentBefore).
-  // ERRORS: kOutOfRange ("known since ...") if it lies before known_since(); as the log.
+  // ERRORS: kOutOfRange ("history starts at ...") if it lies before known_since(); as the log.
   absl::StatusOr<std::optional<LogIndex>> Find(const Moment& moment) const;
 
   // The same in the log alone, which may begin before known_since(). What lies before its begin is
@@ -123,8 +123,8 @@ class MetadataPast {
 
   // Begins at the newest readable state that does not lie behind `index`; nullopt: behind the end.
   // The walk must not outlive this.
-  // ERRORS: kOutOfRange ("known since ..."); kDataLoss if no state is known at all; as FileSystem
-  // and Replay.
+  // ERRORS: kOutOfRange ("history starts at ..."); kDataLoss if no state is known at all; as
+  // FileSystem and Replay.
   absl::StatusOr<PastWalk> From(std::optional<LogIndex> index, RecordFocus focus);
   // From, and on to the state before `index`. ERRORS: as From and PastWalk::GoTo.
   absl::StatusOr<PastWalk> WalkTo(std::optional<LogIndex> index, RecordFocus focus);

@@ -59,7 +59,7 @@ TEST_F(MetadataPastTest, TheStateBeforeEachRecordIsThatOfTheBatchesBeforeIt) {
     EXPECT_EQ(At(8), HashAfter(6));
   }
   EXPECT_EQ(At(9),
-            "there is no record 9 yet: the log ends before record 8, the last one is of "
+            "offset 9 does not exist yet: the log end offset is 8, and the last record is from "
             "1970-01-01T00:00:01.500Z");
 }
 
@@ -94,8 +94,8 @@ TEST_F(MetadataPastTest, ThePastGoesBackToTheOldestSnapshot) {
   EXPECT_EQ(At(4), HashAfter(3));
   EXPECT_EQ(At(7), HashAfter(5));
   EXPECT_EQ(At(3),
-            "known since record 4 (1970-01-01T00:00:01.200Z): what was before is neither in "
-            "this log nor in a snapshot");
+            "history starts at offset 4 (1970-01-01T00:00:01.200Z): earlier states are no longer "
+            "retained");
   EXPECT_TRUE(absl::IsOutOfRange(Open()->Find({LogIndex(3), {}}).status()));
   EXPECT_TRUE(absl::IsOutOfRange(Open()->Find({{}, TimeOf(2)}).status()));
 }

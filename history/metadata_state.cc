@@ -92,9 +92,8 @@ absl::StatusOr<MetadataImage> StateAt(FileSystem* file_system, const std::string
             image.index().value(), batch.first.value()));
       }
       return absl::OutOfRangeError(absl::StrFormat(
-          "%s: the state at index %d cannot be shown: the log begins at %d and the "
-          "oldest readable snapshot that would tell lies behind (see `quorate "
-          "metadata snapshots`)",
+          "%s: the state at offset %d cannot be shown: the log starts at %d, and no readable "
+          "snapshot is old enough (see `quorate metadata snapshots`)",
           directory, index ? index->value() : batch.first.value(), batch.first.value()));
     }
     if (!index || batch.end() <= *index) Q_RETURN_IF_ERROR(ReplayBatch(batch, &image));
@@ -103,7 +102,7 @@ absl::StatusOr<MetadataImage> StateAt(FileSystem* file_system, const std::string
   };
   Q_RETURN_IF_ERROR(scan->Read(LogIndex(0), take));
   if (index && !is_reached) {
-    return absl::OutOfRangeError(absl::StrFormat("%s: index %d lies behind the log's end at %d",
+    return absl::OutOfRangeError(absl::StrFormat("%s: offset %d is beyond the log end offset %d",
                                                  directory, index->value(), image.index().value()));
   }
   return image;

@@ -70,7 +70,7 @@ TEST_F(MetadataStateTest, AnIndexBeforeTheOldestSnapshotIsRefusedWithWhatThereIs
   log_.WriteSnapshot(2);
   const absl::Status status = At(1).status();
   EXPECT_EQ(status.code(), absl::StatusCode::kOutOfRange);
-  EXPECT_NE(status.message().find("the state at index 1 cannot be shown: the log begins at 3"),
+  EXPECT_NE(status.message().find("the state at offset 1 cannot be shown: the log starts at 3"),
             std::string::npos)
       << status;
   EXPECT_EQ(At(99).status().code(), absl::StatusCode::kOutOfRange);

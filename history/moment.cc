@@ -70,7 +70,7 @@ absl::StatusOr<Moment> ParseMoment(std::string_view text, WallMillis now) {
   }
   if (*time > now) {
     return absl::InvalidArgumentError(
-        absl::StrFormat("%s is yet to come: here it is %s", TimeText(*time), TimeText(now)));
+        absl::StrFormat("%s is in the future: the time is now %s", TimeText(*time), TimeText(now)));
   }
   return Moment{std::nullopt, time};
 }

@@ -25,8 +25,8 @@ struct Moment {
 
 // For the help of options that take one.
 inline constexpr char kMomentForms[] =
-    "a record's number, a time as '2026-12-19 03:14' (UTC, or with +02:00 behind it), -2h, -30m or "
-    "now";
+    "an offset, a time such as '2026-12-19 03:14' (UTC, unless it ends in a zone such as +02:00), "
+    "-2h, -30m or now";
 
 // ERRORS: kInvalidArgument: none of these forms; a time after `now`.
 absl::StatusOr<Moment> ParseMoment(std::string_view text, WallMillis now);

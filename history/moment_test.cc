@@ -40,9 +40,9 @@ TEST(MomentTest, WhatIsNoMomentIsRefusedWithTheForms) {
 }
 
 TEST(MomentTest, TheFutureIsRefused) {
-  EXPECT_EQ(
-      Parsed("2027-01-01"),
-      "refused: 2027-01-01T00:00:00.000Z is yet to come: here it is 2026-12-21T06:03:39.360Z");
+  EXPECT_EQ(Parsed("2027-01-01"),
+            "refused: 2027-01-01T00:00:00.000Z is in the future: the time is now "
+            "2026-12-21T06:03:39.360Z");
 }
 
 }  // namespace

@@ -11,6 +11,7 @@
 #include "base/edit_distance.h"
 #include "base/status_macros.h"
 #include "history/access_words.h"
+#include "history/bookkeeping.h"
 #include "history/moment.h"
 #include "history/record_focus.h"
 #include "metadata/image_records.h"
@@ -34,12 +35,12 @@ absl::StatusOr<std::string> AtAnotherTime(MetadataPast* past, LogIndex here,
     for (const PartChange& one : ChangesIn(change.before, change.after, change.delta, path)) {
       if (one.path != path) continue;
       const std::string record =
-          absl::StrFormat("record %d (%s)", index.value(), TimeText(change.batch.append_time()));
+          absl::StrFormat("offset %d (%s)", index.value(), TimeText(change.batch.append_time()));
       if (one.kind == PartChange::Kind::kRemoved && index < here) {
-        gone =
-            absl::StrFormat("it went with %s: --at %d shows it as it was", record, index.value());
+        gone = absl::StrFormat("it was deleted at %s; --at %d shows its last state", record,
+                               index.value());
       } else if (one.kind == PartChange::Kind::kCreated && index >= here && came.empty()) {
-        came = "it came with " + record;
+        came = "it was created at " + record;
       }
     }
     return absl::OkStatus();
@@ -54,7 +55,7 @@ absl::Status MissingPart(MetadataPast* past, const PastWalk& walk, const StatePa
   const LogIndex index = walk.image().index();
   Q_ASSIGN_OR_RETURN(const std::string other, AtAnotherTime(past, index, path));
   if (!other.empty()) {
-    return absl::NotFoundError(absl::StrFormat("%s is not there %s; %s", path.ToShortString(),
+    return absl::NotFoundError(absl::StrFormat("%s does not exist %s: %s", path.ToShortString(),
                                                ToString(PlaceOf(walk)), other));
   }
   Q_ASSIGN_OR_RETURN(PastWalk names, past->From(index, RecordFocus::OnLists()));
@@ -70,7 +71,7 @@ absl::Status MissingPart(MetadataPast* past, const PastWalk& walk, const StatePa
                                                ToString(PlaceOf(walk)), missing.message()));
   }
   return absl::NotFoundError(
-      absl::StrFormat("%s, %s: there is nothing", path.ToString(), ToString(PlaceOf(walk))));
+      absl::StrFormat("%s, %s: no entries", path.ToString(), ToString(PlaceOf(walk))));
 }
 
 // Who has no settings of its own is there all the same.
@@ -107,10 +108,10 @@ PastPlace PlaceOf(const PastWalk& walk) {
 
 std::string ToString(const PastPlace& place) {
   if (place.next_time) {
-    return absl::StrFormat("before record %d (%s)", place.index.value(),
+    return absl::StrFormat("before offset %d (%s)", place.index.value(),
                            TimeText(*place.next_time));
   }
-  return absl::StrFormat("now, behind record %d (%s)", place.index.value() - 1,
+  return absl::StrFormat("now, after offset %d (%s)", place.index.value() - 1,
                          TimeText(place.last_time));
 }
 
@@ -151,8 +152,8 @@ absl::StatusOr<PastDiff> DiffBetween(MetadataPast* past, std::optional<LogIndex>
 }
 
 absl::StatusOr<std::vector<PastDecision>> DecisionsOn(MetadataPast* past, const StatePath& path,
-                                                      int64_t count,
-                                                      std::optional<LogIndex> index) {
+                                                      int64_t count, std::optional<LogIndex> index,
+                                                      int64_t* epoch_only) {
   const RecordFocus focus(path);
   std::vector<PastDecision> decisions;
   bool there_at_first = false;
@@ -161,6 +162,8 @@ absl::StatusOr<std::vector<PastDecision>> DecisionsOn(MetadataPast* past, const 
     std::deque<PastDecision> here;
     Q_RETURN_IF_ERROR(walk.GoTo(until, [&](const PastChange& change) -> absl::Status {
       auto changes = ChangesIn(change.before, change.after, change.delta, path);
+      if (epoch_only != nullptr)
+        *epoch_only += static_cast<int64_t>(std::erase_if(changes, IsEpochOnlyChange));
       if (changes.empty()) return absl::OkStatus();
       Q_ASSIGN_OR_RETURN(auto batch, change.batch.Decode());
       std::vector<LogIndex> records;
@@ -188,7 +191,8 @@ absl::StatusOr<std::vector<PastDecision>> DecisionsOn(MetadataPast* past, const 
   return decisions;
 }
 
-std::string ChangesText(const std::vector<PartChange>& changes, const StatePath& path) {
+std::vector<std::string> ChangeLines(const std::vector<PartChange>& changes,
+                                     const StatePath& path) {
   std::vector<std::string> words;
   for (const PartChange& change : changes) {
     if (words.size() == kMostChanges) {
@@ -198,7 +202,7 @@ std::string ChangesText(const std::vector<PartChange>& changes, const StatePath&
     const bool same = change.path == path || !OwnerAt(change.path).empty();
     words.push_back((same ? "" : change.path.ToShortString() + ": ") + InWords(change));
   }
-  return absl::StrJoin(words, "; ");
+  return words;
 }
 
 absl::Status NotThere(std::string_view what, std::string_view word,

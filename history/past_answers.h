@@ -32,7 +32,7 @@ struct PastPlace {
   WallMillis last_time = 0;             // of the record before it; 0: there is none
 };
 PastPlace PlaceOf(const PastWalk& walk);
-// "before record 812 (2026-12-19T03:14:07.120Z)", "now, behind record 811 (..)".
+// "before offset 812 (2026-12-19T03:14:07.120Z)", "now, after offset 811 (..)".
 std::string ToString(const PastPlace& place);
 
 struct PastState {
@@ -61,13 +61,16 @@ struct PastDecision {
   std::vector<PartChange> changes;
 };
 // What shaped `path` before `index`, the newest first; at most `count`, < 0: all there are.
+// Unless `epoch_only` is null, epoch-only changes (bookkeeping.h) are left out and counted there.
 // ERRORS: kNotFound as StateBefore.
 absl::StatusOr<std::vector<PastDecision>> DecisionsOn(MetadataPast* past, const StatePath& path,
                                                       int64_t count,
-                                                      std::optional<LogIndex> index = std::nullopt);
+                                                      std::optional<LogIndex> index = std::nullopt,
+                                                      int64_t* epoch_only = nullptr);
 
-// "orders/3: leader 2 -> 1; ...; and 80 more", the path left out where it is `path`.
-std::string ChangesText(const std::vector<PartChange>& changes, const StatePath& path);
+// A line for each change, such as "orders/3: leader 2 -> 1", without the path where it is `path`.
+// After 20 lines, the last one is "and 80 more".
+std::vector<std::string> ChangeLines(const std::vector<PartChange>& changes, const StatePath& path);
 
 // "CreateTopics by User:alice, client 'billing', request 7, through broker 1: asked for: orders".
 std::string WhoAndWhy(const Cause& cause);

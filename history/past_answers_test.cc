@@ -36,7 +36,8 @@ class PastAnswersTest : public ::testing::Test {
   // "5: a/0: leader 1 -> 2, ...|1: a: created: ..."
   std::string Latest(const WantedRecords& wanted, std::optional<LogIndex> before = std::nullopt,
                      size_t count = 10) {
-    const absl::StatusOr<Timeline> timeline = LatestDecisions(past_.get(), wanted, before, count);
+    const absl::StatusOr<Timeline> timeline =
+        LatestDecisions(past_.get(), {.wanted = wanted, .before = before}, count);
     if (!timeline.ok()) return timeline.status().ToString();
     std::string text;
     for (const PastDecision& one : timeline->decisions) {
@@ -67,11 +68,11 @@ TEST_F(PastAnswersTest, TheTimelineCanBeOfATopicABrokerOrAClient) {
 }
 
 TEST_F(PastAnswersTest, TheTimelineSaysWhatChanged) {
-  const Timeline large = *LatestDecisions(past_.get(), {}, std::nullopt, 100, /*most_records=*/0);
+  const Timeline large = *LatestDecisions(past_.get(), {}, 100, /*most_records=*/0);
   EXPECT_TRUE(large.decisions.size() == 1 && large.more);
-  const Timeline timeline = *LatestDecisions(past_.get(), {}, std::nullopt, 2);
-  EXPECT_EQ(ChangesText(timeline.decisions[1].changes, StatePath()),
-            "a/0: leader 1 -> 2, in sync 1,2 -> 2");
+  const Timeline timeline = *LatestDecisions(past_.get(), {}, 2);
+  EXPECT_EQ(ChangeLines(timeline.decisions[1].changes, StatePath()),
+            std::vector<std::string>{"a/0: leader 1 -> 2, ISR 1,2 -> 2"});
 }
 
 TEST_F(PastAnswersTest, AStateIsThatBeforeTheRecord) {
@@ -80,7 +81,7 @@ TEST_F(PastAnswersTest, AStateIsThatBeforeTheRecord) {
   EXPECT_EQ(StateBefore(past_.get(), LogIndex(5), path)->parts.size(), 1u);
   const absl::Status missing = StateBefore(past_.get(), LogIndex(1), path).status();
   EXPECT_TRUE(absl::IsNotFound(missing)) << missing;
-  EXPECT_NE(missing.message().find("it came with record 1"), std::string::npos) << missing;
+  EXPECT_NE(missing.message().find("it was created at offset 1"), std::string::npos) << missing;
 }
 
 TEST_F(PastAnswersTest, WhatShapedAPartIsFoundAcrossSnapshots) {
@@ -101,9 +102,21 @@ TEST_F(PastAnswersTest, WhatShapedAPartIsFoundAcrossSnapshots) {
     EXPECT_EQ(shaped(-1, LogIndex(5)), "2 ");
     const PastDiff diff = *DiffBetween(past_.get(), LogIndex(1), std::nullopt, StatePath());
     EXPECT_EQ(diff.from.index, LogIndex(1));
-    EXPECT_EQ(ChangesText(diff.changes, StatePath()).substr(0, 10), "a: created");
+    EXPECT_EQ(ChangeLines(diff.changes, StatePath()).at(0).substr(0, 10), "a: created");
     EXPECT_EQ(diff.changes.size(), 1u);
   }
+}
+
+TEST_F(PastAnswersTest, EpochOnlyChangesCanBeCountedInsteadOfListed) {
+  Add({IsrRecord(kA, 0, {2})}, {});  // 7
+  log_.Write();
+  past_ = *MetadataPast::Open(&files_, "/m");
+  const StatePath path({"topics", "a"});
+  EXPECT_EQ(DecisionsOn(past_.get(), path, 1)->at(0).records.front(), LogIndex(7));
+  int64_t hidden = 0;
+  EXPECT_EQ(DecisionsOn(past_.get(), path, 1, std::nullopt, &hidden)->at(0).records.front(),
+            LogIndex(5));
+  EXPECT_EQ(hidden, 1);
 }
 
 TEST_F(PastAnswersTest, ADiffTellsWhatIsDifferentAtTheEndAlone) {

@@ -24,7 +24,7 @@ using google::protobuf::FieldDescriptor;
 
 std::string DirectoryIdsText(const std::vector<Uuid>& list) {
   return absl::StrJoin(list, ",", [](std::string* out, const Uuid& id) {
-    out->append(id.is_zero() ? "?" : id.ToString());
+    out->append(id.is_zero() ? kUnknownDirectory : id.ToString());
   });
 }
 
@@ -48,21 +48,22 @@ Fields FieldsOf(const TopicImage& topic) {
 Fields FieldsOf(const PartitionState& state) {
   Fields fields = {
       {"leader", "leader", int64_t{state.leader.value()}},
-      {"isr", "in sync", NumbersOf(state.isr)},
+      {"isr", "ISR", NumbersOf(state.isr)},
       {"replicas", "replicas", NumbersOf(state.replicas)},
-      {"elr", "eligible", NumbersOf(state.elr), /*minor=*/state.elr.empty()},
-      {"last_known_elr", "last eligible", NumbersOf(state.last_known_elr), /*minor=*/true},
+      {"elr", "ELR", NumbersOf(state.elr), /*minor=*/state.elr.empty()},
+      {"last_known_elr", "last known ELR", NumbersOf(state.last_known_elr), /*minor=*/true},
       {"leader_recovering", "recovering", state.leader_recovering, !state.leader_recovering},
       {"leader_epoch", "leader epoch", int64_t{state.leader_epoch.value()}, /*minor=*/true},
       {"partition_epoch", "partition epoch", int64_t{state.partition_epoch.value()}, true}};
   // Clusters of one disk a broker have nothing to tell here.
   if (!state.directories.empty()) {
-    fields.push_back({"directories", "in", DirectoryIdsText(state.directories), /*minor=*/true});
+    fields.push_back(
+        {"directories", "directories", DirectoryIdsText(state.directories), /*minor=*/true});
   }
   if (const auto& kept = state.recovery; !kept.unverified.empty() || !kept.damaged.empty()) {
     fields.push_back(
         {"unverified", "unverified", NumbersOf(kept.unverified), kept.unverified.empty()});
-    fields.push_back({"damaged", "damaged", NumbersOf(kept.damaged), kept.damaged.empty()});
+    fields.push_back({"damaged", "corrupt", NumbersOf(kept.damaged), kept.damaged.empty()});
   }
   if (const LeaderEpochRange& skipped = state.recovery.skipped_epochs; !skipped.empty()) {
     fields.push_back({"skipped_epochs", "skipped epochs",
@@ -85,14 +86,15 @@ Fields FieldsOf(const BrokerImage& broker) {
   Fields fields = {
       {"fenced", "fenced", broker.fenced},
       {"in_controlled_shutdown", "stopping", broker.in_controlled_shutdown},
-      {"listeners", "at", absl::StrJoin(listeners, ",")},
+      {"listeners", "listeners", absl::StrJoin(listeners, ",")},
       {"rack", "rack", broker.rack, /*minor=*/broker.rack.empty()},
       {"min_insync_replicas", "min.insync.replicas", int64_t{broker.min_insync_replicas}, true},
-      {"broker_epoch", "registered by record", broker.epoch.value(), /*minor=*/true},
+      {"broker_epoch", "broker epoch", broker.epoch.value(), /*minor=*/true},
       {"incarnation_id", "incarnation", broker.incarnation.ToString(), /*minor=*/true},
       {"log_directory_ids", "directories", DirectoryIdsText(broker.log_directories), true}};
   if (!broker.failed_directories.empty()) {
-    fields.push_back({"failed_directories", "failed", DirectoryIdsText(broker.failed_directories)});
+    fields.push_back(
+        {"failed_directories", "failed directories", DirectoryIdsText(broker.failed_directories)});
   }
   return fields;
 }
@@ -373,6 +375,16 @@ std::vector<PartChange> ChangesIn(const MetadataImage& before, const MetadataIma
   return out.Take();
 }
 
+const FieldChange* FindField(const PartChange& change, std::string_view name) {
+  const auto found = std::ranges::find_if(
+      change.fields, [name](const FieldChange& field) { return field.now.name == name; });
+  return found == change.fields.end() ? nullptr : &*found;
+}
+
+bool HasOnlyMinorFields(const PartChange& change) {
+  return std::ranges::all_of(change.fields, [](const FieldChange& one) { return one.now.minor; });
+}
+
 std::string InWords(const PartChange& change) {
   if (std::string text = AccessChangeText(change); !text.empty()) return text;
   const bool setting = change.fields.size() == 1 && change.fields[0].now.words.empty();
@@ -380,8 +392,7 @@ std::string InWords(const PartChange& change) {
     const std::string value = ToString(change.fields[0].now.value);
     return change.kind == PartChange::Kind::kCreated ? "set to " + value : "removed; was " + value;
   }
-  const bool all_minor = std::all_of(change.fields.begin(), change.fields.end(),
-                                     [](const FieldChange& field) { return field.now.minor; });
+  const bool all_minor = HasOnlyMinorFields(change);
   std::vector<std::string> words;
   for (const FieldChange& field : change.fields) {
     if (field.now.minor && !all_minor) continue;

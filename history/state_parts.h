@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <variant>
 #include <vector>
 
@@ -20,12 +21,15 @@ namespace quorate {
 
 using PartValue = std::variant<bool, int64_t, std::string, std::vector<int32_t>>;
 
+// Stands for an unknown log directory in the field "directories", a list with commas.
+inline constexpr char kUnknownDirectory[] = "?";
+
 // "yes", "1,2,3"; "none" for an empty list and for -1, "-" for an empty text.
 std::string ToString(const PartValue& value);
 
 struct PartField {
   std::string name;   // for tools: "isr"
-  std::string words;  // for people: "in sync"
+  std::string words;  // for people: "ISR"
   PartValue value;
   bool minor = false;  // said in words only where nothing else is to be said
   // Stands for secrets, which are not told: each new record counts as a change of them.
@@ -58,13 +62,17 @@ struct PartChange {
   std::vector<FieldChange> fields;  // of a thing that was changed: those that differ; never empty
 };
 
+// The field with this name for tools; null if the change does not have it.
+const FieldChange* FindField(const PartChange& change, std::string_view name);
+bool HasOnlyMinorFields(const PartChange& change);
+
 // What `delta`, the changes from `before` to `after`, says of `path` and below, in order.
 // Partitions that came or went with their topic are left out unless `path` names one. A topic that
 // was deleted and created again is two changes.
 std::vector<PartChange> ChangesIn(const MetadataImage& before, const MetadataImage& after,
                                   const MetadataDelta& delta, const StatePath& path);
 
-// "leader 2 -> 1, in sync 1,2,3 -> 1,3", "created: partitions 3", "deleted; was: partitions 3",
+// "leader 2 -> 1, ISR 1,2,3 -> 1,3", "created: partitions 3", "deleted; was: partitions 3",
 // "set to 1000".
 std::string InWords(const PartChange& change);
 

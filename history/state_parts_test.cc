@@ -48,7 +48,7 @@ const std::vector<std::string> kOrders = {TopicRecord("orders", kA),
 
 TEST(StatePartsTest, ALeaderThatMovesIsSaidInWords) {
   EXPECT_EQ(Changed(kOrders, {IsrRecord(kA, 1, {3, 1}, 3)}),
-            Texts{"orders/1: leader 2 -> 3, in sync 2,3,1 -> 3,1"});
+            Texts{"orders/1: leader 2 -> 3, ISR 2,3,1 -> 3,1"});
   EXPECT_EQ(Changed(kOrders, {IsrRecord(kA, 1, {3, 1}, 3)}, "orders/0"), Texts{});
 }
 
@@ -56,10 +56,9 @@ TEST(StatePartsTest, ATopicComesAndGoesAsOne) {
   EXPECT_EQ(Changed({}, kOrders), Texts{"orders: created: partitions 2"});
   EXPECT_EQ(Changed(kOrders, {RemoveTopicRecord(kA)}), Texts{"orders: deleted; was: partitions 2"});
   EXPECT_EQ(Changed(kOrders, {RemoveTopicRecord(kA)}, "orders/1"),
-            Texts{"orders/1: deleted; was: leader 2, in sync 2,3,1, replicas 2,3,1"});
-  EXPECT_EQ(
-      Changed(kOrders, {PartitionRecord(kA, 2, {3})}),
-      (Texts{"orders: partitions 2 -> 3", "orders/2: created: leader 3, in sync 3, replicas 3"}));
+            Texts{"orders/1: deleted; was: leader 2, ISR 2,3,1, replicas 2,3,1"});
+  EXPECT_EQ(Changed(kOrders, {PartitionRecord(kA, 2, {3})}),
+            (Texts{"orders: partitions 2 -> 3", "orders/2: created: leader 3, ISR 3, replicas 3"}));
 }
 
 TEST(StatePartsTest, ATopicThatWasMadeAnewIsTwoChanges) {
@@ -82,7 +81,7 @@ TEST(StatePartsTest, SettingsBrokersAndFeatures) {
   // A broker that starts again differs in little things, which then are said.
   const Texts restarted = Changed(before, {RegisterRecord(1, 5)});
   ASSERT_EQ(restarted.size(), 1u);
-  EXPECT_TRUE(restarted[0].starts_with("brokers/1: registered by record 0 -> 5")) << restarted[0];
+  EXPECT_TRUE(restarted[0].starts_with("brokers/1: broker epoch 0 -> 5")) << restarted[0];
 }
 
 TEST(StatePartsTest, PartsStandInOrderWithTheirSettings) {

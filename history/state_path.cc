@@ -129,8 +129,8 @@ absl::StatusOr<StatePath> StatePath::Parse(std::string_view text) {
       (parts[0] == "topics" && parts.size() == 3) || (parts[0] == "brokers" && parts.size() == 2);
   if (number_wanted && !IsNumber(parts.back())) {
     return absl::InvalidArgumentError(
-        absl::StrFormat("'%s': '%s' is no number of a %s", typed, parts.back(),
-                        parts[0] == "topics" ? "partition" : "broker"));
+        absl::StrFormat("'%s': '%s' is not a %s", typed, parts.back(),
+                        parts[0] == "topics" ? "partition number" : "broker ID"));
   }
   return StatePath(std::move(parts));
 }

@@ -22,8 +22,8 @@ TEST(StatePathTest, WhatBeginsWithNoRootIsATopic) {
 }
 
 TEST(StatePathTest, APathThatCannotBeIsRefusedWithTheReason) {
-  EXPECT_EQ(Parsed("orders/x"), "refused: 'orders/x': 'x' is no number of a partition");
-  EXPECT_EQ(Parsed("brokers/b"), "refused: 'brokers/b': 'b' is no number of a broker");
+  EXPECT_EQ(Parsed("orders/x"), "refused: 'orders/x': 'x' is not a partition number");
+  EXPECT_EQ(Parsed("brokers/b"), "refused: 'brokers/b': 'b' is not a broker ID");
   EXPECT_EQ(Parsed("orders/3/4"), "refused: 'orders/3/4': there is nothing below topics/orders/3");
   EXPECT_EQ(Parsed("topics//3"), "refused: 'topics//3' has an empty part");
 }

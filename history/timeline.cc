@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/status_macros.h"
+#include "history/bookkeeping.h"
 #include "history/record_focus.h"
 
 namespace quorate {
@@ -19,11 +20,24 @@ struct Match {
   int64_t size = 0;               // how many those are
 };
 
+// True if the batch is one record that `query` hides. Such batches can be most of a log, and are
+// found without a replay.
+absl::StatusOr<bool> IsHiddenBatch(const MetadataBatchView& view, const TimelineQuery& query) {
+  bool is_hidden = false;
+  if (view.end() - view.first() > 1 || !query.wanted.type.empty()) return is_hidden;
+  Q_RETURN_IF_ERROR(view.ForEachRecord([&](LogIndex, std::string_view record) {
+    is_hidden = query.with_bookkeeping ? IsClockTick(record) : IsBookkeepingRecord(record);
+    return absl::OkStatus();
+  }));
+  return is_hidden;
+}
+
 // The last `count` + 1 batches with wanted records.
-absl::StatusOr<std::deque<Match>> FindMatches(MetadataPast* past, const WantedRecords& wanted,
-                                              std::optional<LogIndex> before, size_t count) {
+absl::StatusOr<std::deque<Match>> FindMatches(MetadataPast* past, const TimelineQuery& query,
+                                              size_t count) {
+  const WantedRecords& wanted = query.wanted;
   RecordFilter filter(wanted);
-  const LogIndex from = past->known_since().index;
+  const LogIndex from = std::max(query.from, past->known_since().index);
   if (!wanted.all()) {
     Q_RETURN_IF_ERROR(past->RecordsBefore(
         from, [&filter] { filter.Reset(); },
@@ -36,8 +50,10 @@ absl::StatusOr<std::deque<Match>> FindMatches(MetadataPast* past, const WantedRe
   };
   Q_RETURN_IF_ERROR(
       past->log().Read(from, [&](const MetadataBatchView& view) -> absl::StatusOr<bool> {
-        if (before && view.end() > *before) return false;
+        if (query.before && view.end() > *query.before) return false;
         if (view.control()) return true;
+        Q_ASSIGN_OR_RETURN(const bool is_hidden, IsHiddenBatch(view, query));
+        if (is_hidden) return true;
         if (wanted.all()) {
           note({view.first(), {}, view.end() - view.first()});
           return true;
@@ -64,10 +80,9 @@ absl::StatusOr<std::deque<Match>> FindMatches(MetadataPast* past, const WantedRe
 
 }  // namespace
 
-absl::StatusOr<Timeline> LatestDecisions(MetadataPast* past, const WantedRecords& wanted,
-                                         std::optional<LogIndex> before, size_t count,
-                                         int64_t most_records) {
-  Q_ASSIGN_OR_RETURN(std::deque<Match> matches, FindMatches(past, wanted, before, count));
+absl::StatusOr<Timeline> LatestDecisions(MetadataPast* past, const TimelineQuery& query,
+                                         size_t count, int64_t most_records) {
+  Q_ASSIGN_OR_RETURN(std::deque<Match> matches, FindMatches(past, query, count));
   Timeline timeline;
   int64_t records = 0;
   for (const Match& match : matches) records += match.size;
@@ -101,6 +116,7 @@ absl::StatusOr<Timeline> LatestDecisions(MetadataPast* past, const WantedRecords
         }));
         return true;
       }));
+  if (found.empty()) return absl::AbortedError("a new leader has just replaced the end of the log");
   Q_ASSIGN_OR_RETURN(PastWalk walk, past->WalkTo(first, std::move(focus)));
   const LogIndex end = found.rbegin()->second.batch->end();
   const auto take = [&found](const PastChange& change) {

@@ -52,7 +52,7 @@ void PrintSnapshot(const SnapshotOnDisk& snapshot, const std::string& output) {
   line += snapshot.state.ok()
               ? absl::StrFormat("%s  %d records, %d bytes", TimeText(snapshot.append_time),
                                 snapshot.records, snapshot.size_bytes)
-              : absl::StrFormat("DAMAGED: %s", std::string(snapshot.state.message()));
+              : absl::StrFormat("CORRUPT: %s", std::string(snapshot.state.message()));
   if (snapshot.voters) line += "  voters " + snapshot.voters->ToString();
   PrintLine(line);
 }
@@ -70,7 +70,7 @@ absl::Status PrintSnapshots(const StateOptions& options) {
     if (!snapshot.state.ok()) damaged = snapshot.state;
   }
   if (snapshots.empty() && options.output == "text") {
-    PrintLine("no snapshots: the log is whole from index 0 on");
+    PrintLine("no snapshots: the log is complete from offset 0");
   }
   return damaged;
 }
@@ -83,7 +83,7 @@ absl::Status PrintState(const StateOptions& options) {
   for (const std::string& line : UnknownRecordsIn(source, LogIndex(0), at))
     CommandGaps()->push_back("the effect of " + line + ", which this version does not know");
   if (options.output == "text") {
-    PrintLine(absl::StrFormat("state at index %d of term %d, hash %s", image.index().value(),
+    PrintLine(absl::StrFormat("state before offset %d of term %d, hash %s", image.index().value(),
                               image.term().value(), image.hash().ToString()));
   }
   return WriteImageRecords(image, 1 << 20, [](std::vector<std::string> records) {
@@ -99,7 +99,7 @@ void AddStateCommand(Command metadata, const char* name, const char* about, bool
   AddMetadataAddress(command, &options->place);
   if (takes_index) {
     command.Add("--at", &options->at,
-                "Apply only the records before this index (default: all records)");
+                "Apply only the records before this offset (default: all records)");
   }
   AddRecordOutput(command, &options->output);
   const std::string full = std::string("metadata ") + name;
@@ -123,14 +123,15 @@ int QuestionExitCode(const std::string& command, const absl::Status& status) {
 WallMillis WallNow() { return PosixClock().WallNow(); }
 
 void RegisterMetadataCommands(Command app) {
-  Command metadata = app.AddCommand("metadata", "Read the metadata log and its snapshots");
+  Command metadata = app.AddCommand(
+      "metadata", "Show who changed what in the cluster, its earlier states, and undo changes");
   RegisterMetadataLogCommand(metadata);
   AddStateCommand(metadata, "snapshots", "List and verify the metadata snapshots",
                   /*takes_index=*/false, PrintSnapshots);
   AddStateCommand(metadata, "state",
-                  "The cluster's state at an index, as records: snapshot plus log",
+                  "Print the whole state at an offset as JSON records, as a snapshot would have it",
                   /*takes_index=*/true, PrintState);
-  RegisterMetadataQuestionCommands(metadata);
+  RegisterMetadataQuestionCommands(metadata, StateFormat::kNative);
   RegisterMetadataUndoCommand(metadata);
   RegisterMetadataShellCommand(metadata);
 }

@@ -7,16 +7,17 @@
 
 #include "absl/status/status.h"
 #include "base/clock.h"
+#include "cli/metadata/state_tables.h"
 #include "cli/terminal/command_line.h"
 #include "history/past_answers.h"
 
 namespace quorate {
 
 // Each adds its commands below `metadata`.
-void RegisterMetadataLogCommand(Command metadata);        // log
-void RegisterMetadataQuestionCommands(Command metadata);  // cat, diff, blame
-void RegisterMetadataUndoCommand(Command metadata);       // undo
-void RegisterMetadataShellCommand(Command metadata);      // shell
+void RegisterMetadataLogCommand(Command metadata);                            // log
+void RegisterMetadataQuestionCommands(Command metadata, StateFormat format);  // cat, diff, blame
+void RegisterMetadataUndoCommand(Command metadata);                           // undo
+void RegisterMetadataShellCommand(Command metadata);                          // shell
 
 // Reports `status`, if it is none, and returns the exit code: kExitProblemsFound for damage.
 int MetadataExitCode(const std::string& command, const absl::Status& status);

@@ -1,14 +1,12 @@
 // quorate metadata log
-#include <poll.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cstdint>
-#include <cstdio>
 #include <deque>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -17,13 +15,17 @@
 #include "absl/algorithm/container.h"
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
+#include "cli/metadata/decision_printer.h"
+#include "cli/metadata/log_request.h"
 #include "cli/metadata/metadata_commands.h"
 #include "cli/metadata/metadata_source.h"
 #include "cli/metadata/read_remarks.h"
 #include "cli/terminal/output.h"
+#include "cli/terminal/output_pager.h"
 #include "cli/terminal/stop_signal.h"
 #include "cli/terminal/terminal.h"
 #include "cli/terminal/text.h"
+#include "history/bookkeeping.h"
 #include "history/kafka/kafka_log_files.h"
 #include "history/metadata_past.h"
 #include "history/moment.h"
@@ -38,33 +40,8 @@ namespace {
 
 using nlohmann::json;
 
-// How often --follow looks whether the log went on.
-constexpr int kFollowMs = 100;
-constexpr int kFollowClusterMs = 500;
 // So many of the latest batches are remembered, to notice if a new leader replaces some.
 constexpr size_t kRememberedBatches = 4096;
-
-struct LogOptions {
-  MetadataAddress place;
-  std::string output = "text";
-  int64_t from = 0;
-  int64_t count = -1;
-  bool control = false;
-  std::string topic;
-  int64_t broker = -1;
-  std::string type;
-  std::string client;
-  std::string since;
-  std::string until;
-  bool follow = false;
-
-  WantedRecords wanted() const {
-    std::optional<int32_t> of_broker;
-    if (broker >= 0) of_broker = static_cast<int32_t>(broker);
-    return {topic, of_broker, type, client};
-  }
-  bool filtered() const { return !wanted().all(); }
-};
 
 std::string ControlName(std::optional<ControlRecordType> type) {
   if (type == ControlRecordType::kLeaderChange) return "leader-change";
@@ -110,12 +87,14 @@ std::string NamesText(const RecordNames::Named& named, const RecordNames& names,
   return text;
 }
 
+// Prints every selected record, oldest first.
 class LogPrinter {
  public:
-  explicit LogPrinter(const LogOptions& options)
-      : options_(options), selection_(options.wanted()), left_(options.count) {}
+  // Both outlive this.
+  LogPrinter(const LogRequest& options, const MetadataSource& source)
+      : options_(options), source_(source), selection_(options.wanted()), left_(options.count) {}
 
-  absl::Status Run();
+  absl::Status Run(MetadataPast* past);
 
  private:
   struct Shown {
@@ -134,14 +113,12 @@ class LogPrinter {
   void LearnNames(MetadataPast* past);
   absl::StatusOr<bool> Take(const MetadataBatchView& view);
   void PrintRecord(const MetadataBatch& batch, LogIndex index, const std::string& record,
-                   const RecordNames::Named& named, const std::string& by) const;
-  // `tail`: of the log, before it was read.
-  absl::Status Follow(std::pair<LogIndex, int64_t> tail);
+                   const RecordNames::Named& named, const std::string& by);
   absl::Status GoOn(MetadataPast* past);
-  absl::Status ExplainNothing(MetadataPast* past) const;
 
-  const LogOptions& options_;
-  MetadataSource source_;
+  const LogRequest& options_;
+  const MetadataSource& source_;
+  OutputPager pager_{options_.pages()};
   RecordFilter selection_;
   int64_t left_;  // records still to print; < 0: all
   int64_t printed_ = 0;
@@ -152,37 +129,20 @@ class LogPrinter {
 };
 
 absl::Status LogPrinter::FindBounds(MetadataPast* past) {
-  from_ = std::max(LogIndex(options_.from), source_.segment.value_or(LogIndex(0)));
-  const auto find = [past](const std::string& text) -> absl::StatusOr<std::optional<LogIndex>> {
-    Q_ASSIGN_OR_RETURN(const Moment moment, ParseMoment(text, WallNow()));
-    return past->FindInLog(moment);
-  };
-  if (!options_.since.empty()) {
-    Q_ASSIGN_OR_RETURN(const std::optional<LogIndex> since, find(options_.since));
-    // Nothing was appended since: what comes will have.
-    from_ = std::max(from_, since.value_or(LogIndex(INT64_MAX)));
-    if (!since && options_.follow) {
-      Q_ASSIGN_OR_RETURN(const auto tail, past->log().Tail());
-      from_ = tail.first;
-      Q_RETURN_IF_ERROR(past->log().Read(tail.first, [this](const MetadataBatchView& batch) {
-        from_ = batch.end();
-        return absl::StatusOr<bool>(true);
-      }));
-    }
-  }
-  if (!options_.until.empty()) {
-    Q_ASSIGN_OR_RETURN(until_, find(options_.until));
-  }
+  Q_ASSIGN_OR_RETURN(const RequestedOffsets offsets, FindRequestedOffsets(options_, source_, past));
+  from_ = offsets.from;
+  until_ = offsets.until;
   if (from_ < past->log().begin()) {
     SayOnStderr(
-        absl::StrFormat("note: the log begins at index %d; what came before is in a snapshot",
+        absl::StrFormat("note: the log starts at offset %d; earlier changes are in a snapshot",
                         past->log().begin().value()));
     from_ = past->log().begin();
   }
   // Whom a record is about can only be told from a state that is known.
   const LogIndex known = past->known_since().index;
   if (from_ < known && (!options_.topic.empty() || options_.broker >= 0)) {
-    SayOnStderr(absl::StrFormat("note: names are known from index %d on", known.value()));
+    SayOnStderr(absl::StrFormat("note: topics and brokers can be selected from offset %d on",
+                                known.value()));
     from_ = known;
   }
   return absl::OkStatus();
@@ -199,7 +159,7 @@ void LogPrinter::LearnNames(MetadataPast* past) {
 
 absl::StatusOr<bool> LogPrinter::Take(const MetadataBatchView& view) {
   const LogIndex first = view.first();
-  if (left_ == 0 || (until_ && first >= *until_)) return false;
+  if (left_ == 0 || pager_.has_quit() || (until_ && first >= *until_)) return false;
   shown_.push_back({first, view.term()});
   if (shown_.size() > kRememberedBatches) shown_.pop_front();
   std::optional<ControlRecordType> control;
@@ -223,6 +183,8 @@ absl::StatusOr<bool> LogPrinter::Take(const MetadataBatchView& view) {
     const std::string& record = batch->records[i];
     if (!view.control() && !selection_.Takes(*batch, record)) continue;
     if (index < from_ || (until_ && index >= *until_)) continue;
+    if (!view.control() && !options_.control && options_.type.empty() && IsClockTick(record))
+      continue;
     if (view.control()) {
       PrintRecord(*batch, index, TextOf(index, ControlText(control, record)), {},
                   IsKafkas(control) ? "" : "the quorum itself");
@@ -237,15 +199,16 @@ absl::StatusOr<bool> LogPrinter::Take(const MetadataBatchView& view) {
 }
 
 void LogPrinter::PrintRecord(const MetadataBatch& batch, LogIndex index, const std::string& record,
-                             const RecordNames::Named& named, const std::string& by) const {
+                             const RecordNames::Named& named, const std::string& by) {
   if (options_.output == "text") {
     std::string names;
     if (!batch.control) {
       names = "  " + NamesText(named, selection_.names(), DecodeCause(batch.cause));
     }
-    PrintLine(absl::StrFormat("%d  term %d  %s%s%s\n    %s", index.value(), batch.term.value(),
-                              TimeText(batch.append_time), Printable(names),
-                              Printable(by.empty() ? "" : "  [" + by + "]"), record));
+    pager_.PrintLine(absl::StrFormat("%d  term %d  %s%s%s\n    %s", index.value(),
+                                     batch.term.value(), TimeText(batch.append_time),
+                                     Printable(names),
+                                     Printable(by.empty() ? "" : "  [" + by + "]"), record));
     return;
   }
   json out = {{"index", index.value()},
@@ -285,8 +248,7 @@ absl::Status LogPrinter::GoOn(MetadataPast* past) {
         shown_.push_back(was);
         return true;
       }
-      SayOnStderr(absl::StrFormat("note: a new leader has replaced the records from %d on",
-                                  was.first.value()));
+      NoteReplacedRecords(was.first);
     }
     same = false;
     return Take(view);
@@ -297,69 +259,10 @@ absl::Status LogPrinter::GoOn(MetadataPast* past) {
   return absl::OkStatus();
 }
 
-absl::Status LogPrinter::Follow(std::pair<LogIndex, int64_t> tail) {
-  bool is_lost = false;
-  while (left_ != 0 && !Interrupted() && FlushOutput() && !ReaderIsGone()) {
-    // Ended early by a signal.
-    poll(nullptr, 0, options_.place.directory.empty() ? kFollowClusterMs : kFollowMs);
-    if (source_.refresh) {
-      const absl::Status fetched = source_.refresh();
-      const bool was_lost = std::exchange(is_lost, absl::IsUnavailable(fetched));
-      if (is_lost && !was_lost)
-        SayOnStderr(absl::StrFormat("note: %s; still trying", fetched.message()));
-      if (is_lost) continue;
-      Q_RETURN_IF_ERROR(fetched);
-    }
-    const absl::StatusOr<std::shared_ptr<MetadataPast>> past = OpenPastIn(source_);
-    if (absl::IsNotFound(past.status())) continue;  // a snapshot takes the log's place just now
-    Q_RETURN_IF_ERROR(past.status());
-    Q_ASSIGN_OR_RETURN(const auto now, (*past)->log().Tail());
-    if (std::exchange(tail, now) == now) continue;
-    Q_RETURN_IF_ERROR(GoOn(past->get()));
-  }
-  return absl::OkStatus();
-}
-
-// Nothing was printed: is that because a filter names what is not there?
-absl::Status LogPrinter::ExplainNothing(MetadataPast* past) const {
-  const RecordNames& names = selection_.names();
-  if (!options_.topic.empty() && !names.topics().contains(options_.topic)) {
-    return NotThere("topic", options_.topic, {names.topics().begin(), names.topics().end()});
-  }
-  if (options_.broker >= 0 && !names.brokers().contains(static_cast<int32_t>(options_.broker))) {
-    std::vector<std::string> ids;
-    for (const auto& [id, host] : names.brokers()) ids.push_back(std::to_string(id));
-    return NotThere("broker", std::to_string(options_.broker), ids);
-  }
-  if (!options_.client.empty()) {
-    std::set<std::string> clients;
-    Q_RETURN_IF_ERROR(
-        past->log().Read(past->log().begin(), [&clients](const MetadataBatchView& view) {
-          const auto batch = view.Decode();
-          const auto cause = batch.ok() ? DecodeCause((*batch)->cause) : Cause();
-          if (cause.ok() && !cause->client_id.empty()) clients.insert(cause->client_id);
-          return absl::StatusOr<bool>(true);
-        }));
-    if (!clients.contains(options_.client)) {
-      return NotThere("record by a client", options_.client, {clients.begin(), clients.end()});
-    }
-  }
-  std::fputs("note: no record fits\n", stderr);
-  return absl::OkStatus();
-}
-
-absl::Status LogPrinter::Run() {
-  const std::vector<std::string> types = RecordTypes();
-  if (!options_.type.empty() && !absl::c_linear_search(types, options_.type)) {
-    return NotThere("type of record", options_.type, types);
-  }
-  if (options_.follow) CatchStopSignals();
-  Q_ASSIGN_OR_RETURN(source_, OpenMetadataSource(options_.place));
-  NoteMissingAuthors(source_);
-  Q_ASSIGN_OR_RETURN(const std::shared_ptr<MetadataPast> past, OpenPastIn(source_));
+absl::Status LogPrinter::Run(MetadataPast* past) {
   if (source_.is_snapshot) past->EndAtDamage();
-  const absl::Status printed =
-      source_.is_snapshot ? PrintSnapshot(past.get()) : PrintLog(past.get());
+  absl::Status printed = source_.is_snapshot ? PrintSnapshot(past) : PrintLog(past);
+  printed.Update(pager_.Close());
   // Each record was shown, so none is missing.
   return FinishReading(source_, *past, printed,
                        source_.is_snapshot ? LogIndex(0) : LogIndex(INT64_MAX));
@@ -385,42 +288,84 @@ absl::Status LogPrinter::PrintLog(MetadataPast* past) {
   Q_ASSIGN_OR_RETURN(const auto tail, past->log().Tail());
   Q_RETURN_IF_ERROR(
       past->log().Read(from_, [this](const MetadataBatchView& view) { return Take(view); }));
-  if (options_.follow && options_.until.empty()) return Follow(tail);
-  FlushOutput();
-  if (no_ops_ > 0 && !options_.filtered()) {
-    SayOnStderr(absl::StrFormat("note: %d no-ops are left out; --control shows them", no_ops_));
+  if (options_.follows()) {
+    if (left_ == 0) return absl::OkStatus();
+    return FollowLog(options_, source_, tail, [this](MetadataPast* now) -> absl::StatusOr<bool> {
+      Q_RETURN_IF_ERROR(GoOn(now));
+      return left_ != 0;
+    });
   }
-  return printed_ == 0 && options_.filtered() ? ExplainNothing(past) : absl::OkStatus();
+  Q_RETURN_IF_ERROR(pager_.Close());
+  if (no_ops_ > 0 && !options_.filtered()) {
+    SayOnStderr(
+        absl::StrFormat("note: %s hidden; --control shows them", Counted(no_ops_, "no-op")));
+  }
+  if (printed_ > 0 || !options_.filtered()) return absl::OkStatus();
+  Q_RETURN_IF_ERROR(CheckFilterNames(options_, selection_.names(), past));
+  SayOnStderr("note: no record matches");
+  return absl::OkStatus();
+}
+
+absl::Status PrintMetadataLog(const LogRequest& options) {
+  const std::vector<std::string> types = RecordTypes();
+  if (!options.type.empty() && !absl::c_linear_search(types, options.type)) {
+    return NotThere("record type", options.type, types);
+  }
+  const bool needs_records = options.records || options.control || options.output != "text";
+  if (options.oneline && needs_records) {
+    return absl::InvalidArgumentError(
+        "--oneline cannot be combined with --records, --control or JSON output");
+  }
+  if (options.follow) CatchStopSignals();
+  Q_ASSIGN_OR_RETURN(const MetadataSource source, OpenMetadataSource(options.place));
+  NoteMissingAuthors(source);
+  Q_ASSIGN_OR_RETURN(const std::shared_ptr<MetadataPast> past, OpenPastIn(source));
+  if (needs_records || (!options.oneline && isatty(STDOUT_FILENO) != 1))
+    return LogPrinter(options, source).Run(past.get());
+  past->EndAtDamage();
+  // A snapshot has no decisions, and what one changed cannot be told without the state before it.
+  const bool has_start = past->log().begin() == LogIndex(0) || past->known_since().time != 0;
+  if (has_start && !source.is_snapshot) return PrintDecisions(options, source, past.get());
+  SayOnStderr("note: showing records, because decisions need a log and the snapshot before it");
+  return LogPrinter(options, source).Run(past.get());
 }
 
 }  // namespace
 
 void RegisterMetadataLogCommand(Command metadata) {
-  auto options = std::make_shared<LogOptions>();
-  Command log = metadata.AddCommand(
-      "log", "Every record in order: index, term, time, cause, names, and the record as JSON");
+  auto options = std::make_shared<LogRequest>();
+  Command log = metadata.AddCommand("log", "Show who changed what in the cluster, when and why");
   AddMetadataAddress(log, &options->place);
-  log.Add("--from", &options->from, "First index to show").ShowDefault();
-  log.Add("-n,--count", &options->count, "Maximum number of records");
-  log.AddFlag("--control", &options->control, "Also the quorum's own records (leader changes)");
-  log.Add("--topic", &options->topic, "Only records about this topic");
+  log.AddFlag("--oneline", &options->oneline,
+              "One line for each decision, newest first (the default on a terminal)");
+  log.AddFlag("--all", &options->all,
+              "Also show bookkeeping, and do not fold similar decisions into one line");
+  log.AddFlag("--records", &options->records,
+              "Every record as JSON, oldest first (the default in a pipe)");
+  log.AddFlag("--control", &options->control,
+              "Like --records, with the quorum's control records and the clock ticks");
+  log.Add("--from", &options->from, "Lowest offset to show").ShowDefault();
+  log.Add("-n,--count", &options->count, "Show only this many newest decisions, or oldest records");
+  log.Add("--topic", &options->topic, "Only changes to this topic");
   log.Add("--broker", &options->broker,
-          "Only records about this broker, including changes to its leadership and ISR membership");
-  log.Add("--type", &options->type, "Only records of this type, such as partition_change");
+          "Only changes to this broker, including its leaderships and ISR memberships");
+  log.Add("--type", &options->type,
+          "Only records of this type, such as config or partition_change");
   log.Add("--client", &options->client,
           "Only changes requested by this client id, address or user");
   log.Add("--since", &options->since, std::string("Start at this point in time: ") + kMomentForms);
   log.Add("--until", &options->until, "Stop before this point in time");
-  log.AddFlag("-f,--follow", &options->follow, "Keep printing new records until Ctrl-C");
+  log.AddFlag("-f,--follow", &options->follow, "Keep printing new changes until Ctrl-C");
+  log.AddFlag("--no-pager", &options->no_pager, "Do not use $PAGER or less on a terminal");
   AddRecordOutput(log, &options->output);
   log.OnRun([options] {
-    const int code = QuestionExitCode("metadata log", LogPrinter(*options).Run());
+    const int code = QuestionExitCode("metadata log", PrintMetadataLog(*options));
     return code == kExitDone && Interrupted() ? +kExitInterrupted : code;
   });
   log.Footer(
-      "Examples:\n  quorate metadata log --topic orders --since -2h --follow\n"
+      "Examples:\n  quorate metadata log --oneline -n 10\n"
+      "  quorate metadata log --topic orders --since -2h --follow\n"
       "  quorate metadata log data/node-1/data --from 40 -n 10 -o jsonl\n"
-      "  quorate metadata log /var/lib/quorate/data\n"
       "  quorate metadata log --bootstrap-controller kafka-1:9093 --since -1h --follow");
 }
 

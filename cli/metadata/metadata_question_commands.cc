@@ -17,11 +17,14 @@
 #include "cli/metadata/metadata_commands.h"
 #include "cli/metadata/metadata_source.h"
 #include "cli/metadata/read_remarks.h"
+#include "cli/metadata/state_tables.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/terminal.h"
 #include "cli/terminal/text.h"
 #include "diagnosis/for_people.h"
+#include "history/bookkeeping.h"
+#include "history/cause_words.h"
 #include "history/metadata_past.h"
 #include "history/moment.h"
 #include "history/past_answers.h"
@@ -29,6 +32,7 @@
 #include "history/state_path.h"
 #include "metadata/internal_topics.h"
 #include "metadata/record_json.h"
+#include "metadata/schema_registry.h"
 
 namespace quorate {
 namespace {
@@ -46,6 +50,8 @@ struct QuestionOptions {
   std::string to;
   int64_t count = -1;
   bool epochs = false;
+  bool all = false;
+  StateFormat format = StateFormat::kNative;
   bool json() const { return output == "json"; }
 };
 
@@ -93,31 +99,6 @@ absl::Status Ask(const QuestionOptions& options, Question question) {
 
 // --- cat ---
 
-// One table for each run of parts that have the same fields; settings are a table together.
-void PrintParts(const std::vector<StatePart>& parts) {
-  std::vector<std::string> header;
-  Rows rows;
-  const auto flush = [&] {
-    if (!rows.empty()) PrintTable(header, std::exchange(rows, {}));
-  };
-  for (const StatePart& part : parts) {
-    std::vector<std::string> names = {"PATH"};
-    std::vector<std::string> row = {part.path.ToShortString()};
-    for (const PartField& field : part.fields) {
-      names.push_back(absl::AsciiStrToUpper(field.words.empty() ? field.name : field.words));
-      row.push_back(ToString(field.value));
-    }
-    if (names != header) {
-      const bool first = header.empty();
-      flush();
-      if (!first) PrintLine("");
-      header = std::move(names);
-    }
-    rows.push_back(std::move(row));
-  }
-  flush();
-}
-
 absl::Status PrintCat(const QuestionOptions& options, QuestionedLog* log) {
   Q_ASSIGN_OR_RETURN(const StatePath path, StatePath::Parse(options.path));
   Q_ASSIGN_OR_RETURN(const Moment moment, ParseMoment(options.at, WallNow()));
@@ -133,8 +114,13 @@ absl::Status PrintCat(const QuestionOptions& options, QuestionedLog* log) {
     }
   }
   if (!options.json()) {
-    PrintLine(ToString(state.place) + (state.parts.empty() ? ": nothing" : ""));
-    PrintParts(state.parts);
+    const bool hides =
+        path.parts().empty() && !options.all && options.format == StateFormat::kNative;
+    const size_t hidden = std::erase_if(state.parts, [hides](const StatePart& part) {
+      return hides && IsBookkeepingPart(part.path);
+    });
+    PrintStateTables(state, options.format);
+    if (hidden > 0) PrintLine("\ninternal counters hidden; --all shows them");
     return absl::OkStatus();
   }
   json out = PlaceJson(state.place);
@@ -185,21 +171,42 @@ json ToJson(const PartChange& change) {
           {"words", InWords(change)}};
 }
 
-// Takes the changes to partitions of internal topics out of `changes`, and returns a line for each
-// topic.
+// The internal topic whose partition, config or self `path` names; empty if there is none.
+std::string InternalTopicAt(const StatePath& path) {
+  const std::vector<std::string>& parts = path.parts();
+  std::string topic;
+  if (parts[0] == "topics") topic = parts[1];
+  if (parts[0] == "configs" && parts[1] == "topics") topic = parts[2];
+  return IsInternalTopic(topic) || topic == kSchemasTopic ? topic : "";
+}
+
+// Takes the creation of each internal topic, or else the changes to its partitions, out of
+// `changes`, and returns a line for each topic.
 std::vector<std::string> FoldInternalTopics(std::vector<PartChange>* changes) {
+  std::map<std::string, std::string> creations;
+  for (const PartChange& change : *changes) {
+    const std::string topic = InternalTopicAt(change.path);
+    if (change.path == StatePath({"topics", topic}) && change.kind == PartChange::Kind::kCreated)
+      creations[topic] = InWords(change);
+  }
   std::map<std::string, int64_t> counts;
-  std::erase_if(*changes, [&counts](const PartChange& change) {
-    const std::vector<std::string>& parts = change.path.parts();
-    return parts.size() == 3 && parts[0] == "topics" && IsInternalTopic(parts[1]) &&
-           ++counts[parts[1]] > 0;
+  std::erase_if(*changes, [&](const PartChange& change) {
+    const std::string topic = InternalTopicAt(change.path);
+    if (creations.contains(topic)) return change.kind == PartChange::Kind::kCreated;
+    return !topic.empty() && change.path.parts().size() == 3 && ++counts[topic] > 0;
   });
   std::vector<std::string> lines;
-  lines.reserve(counts.size());
+  for (const auto& [topic, words] : creations) lines.push_back(topic + ": " + words);
   for (const auto& [topic, count] : counts)
     lines.push_back(absl::StrFormat("%s: %s changed; give the topic as the path to list them",
                                     topic, Counted(count, "partition")));
   return lines;
+}
+
+// "2 epoch-only changes hidden; --epochs shows them".
+std::string HiddenEpochsText(int64_t count) {
+  return absl::StrFormat("%s hidden; --epochs shows %s", Counted(count, "epoch-only change"),
+                         count == 1 ? "it" : "them");
 }
 
 void PrintDiff(const QuestionOptions& options, const QuestionedLog& log, bool cut_short,
@@ -217,7 +224,7 @@ void PrintDiff(const QuestionOptions& options, const QuestionedLog& log, bool cu
     PrintJson(out);
     return;
   }
-  if (cut_short) PrintLine(past.KnownSinceText() + ": what changed before is not on this disk");
+  if (cut_short) PrintLine(past.KnownSinceText() + ": earlier changes are no longer retained");
   PrintLine(absl::StrFormat("from %s to %s%s", ToString(diff.from), ToString(diff.to),
                             diff.changes.empty() ? ": nothing changed" + log.Exceptions() : ""));
   std::vector<PartChange> changes = diff.changes;
@@ -229,10 +236,7 @@ void PrintDiff(const QuestionOptions& options, const QuestionedLog& log, bool cu
     PrintLine(Printable(change.path.ToShortString() + ": " + InWords(change)));
   }
   for (const std::string& line : folded) PrintLine(line);
-  if (left_out > 0) {
-    PrintLine(absl::StrFormat(
-        "left out, as only epochs and counters differ: %d; --epochs shows them", left_out));
-  }
+  if (left_out > 0) PrintLine(HiddenEpochsText(static_cast<int64_t>(left_out)));
 }
 
 absl::Status CompareMoments(const QuestionOptions& options, QuestionedLog* log) {
@@ -256,7 +260,7 @@ absl::Status CompareMoments(const QuestionOptions& options, QuestionedLog* log) 
 
 absl::Status Diff(const QuestionOptions& options) {
   if (options.from.empty())
-    return absl::InvalidArgumentError("the earlier point in time is missing");
+    return absl::InvalidArgumentError("FROM is required: the earlier point in time, such as -2h");
   Q_RETURN_IF_ERROR(StatePath::Parse(options.path).status());
   Q_RETURN_IF_ERROR(ParseMoment(options.from, WallNow()).status());
   return Ask(options, CompareMoments);
@@ -264,28 +268,44 @@ absl::Status Diff(const QuestionOptions& options) {
 
 // --- blame ---
 
+// `controller:1 [broker 3 lost its connection to the controller]`; "-" for Apache Kafka's log.
+std::string BlamedText(const MetadataBatch& batch) {
+  const absl::StatusOr<Cause> cause = DecodeCause(batch.cause);
+  if (!cause.ok()) return std::string(cause.status().message());
+  const std::string who = cause->client_id.empty() ? cause->principal : WhoInShort(*cause);
+  const std::string why = ReasonOf(*cause);
+  if (why.empty()) return who.empty() ? "-" : who;
+  return absl::StrFormat("%s%s[%s]", who, who.empty() ? "" : " ", why);
+}
+
+// Each change has a row, and `count` limits the decisions. In a pipe, every row is complete.
 void PrintBlameTable(const StatePath& path, const std::vector<PastDecision>& history,
                      const OffsetChanges& offsets, int64_t count) {
   Rows rows;
+  int64_t left = count < 0 ? INT64_MAX : count;
   auto next = offsets.begin();
   const auto add_offsets_since = [&](WallMillis time) {
-    for (; next != offsets.end() && next->time_ms() >= time; ++next)
+    for (; left > 0 && next != offsets.end() && next->time_ms() >= time; ++next, --left)
       rows.push_back({"-", TimeText(next->time_ms()),
                       Printable(OffsetChangeText(next->offset_change())),
                       Printable(AuthorOf(next->offset_change()))});
   };
+  const bool repeats = TerminalWidth() == 0;
   for (const PastDecision& blamed : history) {
     add_offsets_since(blamed.batch->append_time);
-    const absl::StatusOr<Cause> cause = DecodeCause(blamed.batch->cause);
-    std::string by = cause.ok() ? WhoAndWhy(*cause) : std::string(cause.status().message());
-    if (blamed.batch->cause.empty()) by = "-";  // Kafka's log does not say
-    rows.push_back({std::to_string(blamed.records.front().value()),
-                    TimeText(blamed.batch->append_time), ChangesText(blamed.changes, path),
-                    std::move(by)});
+    if (left == 0) break;
+    --left;
+    std::vector<std::string> row = {std::to_string(blamed.records.front().value()),
+                                    TimeText(blamed.batch->append_time), "",
+                                    BlamedText(*blamed.batch)};
+    for (std::string& line : ChangeLines(blamed.changes, path)) {
+      row[2] = std::move(line);
+      rows.push_back(row);
+      if (!repeats) row = {"", "", "", ""};
+    }
   }
   add_offsets_since(0);
-  if (count >= 0 && std::ssize(rows) > count) rows.resize(count);
-  if (!rows.empty()) PrintTable({"RECORD", "TIME", "CHANGE", "BY"}, rows);
+  if (!rows.empty()) PrintTable({"OFFSET", "TIME", "CHANGE", "WHO [WHY]"}, rows);
 }
 
 json OffsetChangeJson(const pb::NodeEvent& event) {
@@ -336,8 +356,10 @@ absl::Status PrintBlame(const QuestionOptions& options, QuestionedLog* log) {
   const std::shared_ptr<MetadataPast>& past = log->past;
   Q_ASSIGN_OR_RETURN(const std::optional<LogIndex> index, past->Find(moment));
   std::vector<PastDecision> history;
+  int64_t hidden = 0;
   if (options.group.empty()) {
-    Q_ASSIGN_OR_RETURN(history, DecisionsOn(past.get(), path, options.count, index));
+    Q_ASSIGN_OR_RETURN(history, DecisionsOn(past.get(), path, options.count, index,
+                                            options.epochs || options.json() ? nullptr : &hidden));
   }
   log->to = index;
   const bool has_journals = log->source.remarks == nullptr;
@@ -357,20 +379,24 @@ absl::Status PrintBlame(const QuestionOptions& options, QuestionedLog* log) {
     return absl::OkStatus();
   }
   if (past->known_since().index > LogIndex(0)) {
-    PrintLine(past->KnownSinceText() + ": its earlier changes are not on this disk");
+    PrintLine(past->KnownSinceText() + ": earlier changes are no longer retained");
   }
   PrintBlameTable(path, history, offsets, options.count);
   if (history.empty() && offsets.empty())
     PrintLine(options.group.empty()
                   ? "no change since" + log->Exceptions()
                   : "no offset reset or deletion is recorded, unless ACLs hide the group from you");
+  // With a limit, the count would include changes beyond it.
+  if (hidden > 0 && options.count < 0 && FlushOutput())
+    SayOnStderr("note: " + HiddenEpochsText(hidden));
   return absl::OkStatus();
 }
 
 absl::Status Blame(const QuestionOptions& options) {
   if (options.path.empty() == options.group.empty())
-    return absl::InvalidArgumentError(options.path.empty() ? "what to tell about is missing"
-                                                           : "give either a path or --group");
+    return absl::InvalidArgumentError(
+        options.path.empty() ? "PATH is required, such as orders or brokers/2; or give --group"
+                             : "give either PATH or --group");
   Q_RETURN_IF_ERROR(StatePath::Parse(options.path).status());
   return Ask(options, PrintBlame);
 }
@@ -394,14 +420,16 @@ constexpr char kPathForms[] =
 
 }  // namespace
 
-void RegisterMetadataQuestionCommands(Command metadata) {
+void RegisterMetadataQuestionCommands(Command metadata, StateFormat format) {
   auto of_cat = std::make_shared<QuestionOptions>();
+  of_cat->format = format;
   Command cat =
       metadata.AddCommand("cat", "Show part of the cluster metadata, current or historical");
   AddMetadataAddress(cat, &of_cat->place);
   cat.Add("path", &of_cat->path, std::string("What to show: ") + kPathForms);
   cat.Add("--at", &of_cat->at, std::string("The state before this point in time: ") + kMomentForms)
       .ShowDefault();
+  cat.AddFlag("--all", &of_cat->all, "Without a path, also show internal counters");
   AddQuestion(cat, of_cat, "cat", {&of_cat->path}, Cat);
   cat.Footer(
       "Examples:\n  quorate metadata cat orders/3 --at -2h\n"
@@ -424,7 +452,7 @@ void RegisterMetadataQuestionCommands(Command metadata) {
   Command blame =
       metadata.AddCommand("blame", "Show who changed part of the metadata and when, newest first");
   AddMetadataAddress(blame, &of_blame->place);
-  blame.Add("path", &of_blame->path, std::string("Of what: ") + kPathForms);
+  blame.Add("path", &of_blame->path, std::string("Whose changes to show: ") + kPathForms);
   blame.Add("--group", &of_blame->group,
             "Show the offset resets and deletions of this group instead");
   blame.Add("-n,--count", &of_blame->count, "Maximum number of changes");
@@ -432,6 +460,7 @@ void RegisterMetadataQuestionCommands(Command metadata) {
       .Add("--at", &of_blame->at,
            std::string("Only changes before this point in time: ") + kMomentForms)
       .ShowDefault();
+  blame.AddFlag("--epochs", &of_blame->epochs, "Include changes that affect only epochs");
   AddQuestion(blame, of_blame, "blame", {&of_blame->path}, Blame);
   blame.Footer(
       "Examples:\n  quorate metadata blame orders/3\n"

@@ -12,7 +12,6 @@
 #include "absl/strings/str_split.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
-#include "cli/commands/commands.h"
 #include "cli/metadata/metadata_commands.h"
 #include "cli/terminal/command_line.h"
 #include "cli/terminal/output.h"
@@ -105,21 +104,21 @@ std::optional<std::vector<std::string>> WordsOf(std::string_view line) {
 
 const std::vector<MetadataShell::Verb>& MetadataShell::Verbs() {
   static const std::vector<Verb> kVerbs = {
-      {"ls", "[PATH]", "What is there", &MetadataShell::List},
-      {"cd", "[PATH]", "Go to a part of the state; .. is up", &MetadataShell::Enter},
-      {"cat", "[PATH]", "A part of the state", &MetadataShell::Cat},
-      {"blame", "[PATH]", "Show its changes up to that point, newest first", &MetadataShell::Blame},
+      {"ls", "[PATH]", "List the entries under a path", &MetadataShell::List},
+      {"cd", "[PATH]", "Change the current path; .. goes up", &MetadataShell::Enter},
+      {"cat", "[PATH]", "Show the state under a path", &MetadataShell::Cat},
+      {"blame", "[PATH]", "Show who changed a path and why, newest first", &MetadataShell::Blame},
       {"diff", "FROM [TO] [PATH]", "Show what changed between two points in time",
        &MetadataShell::Diff},
-      {"log", "[OPTIONS]", "The records about where you are", &MetadataShell::Log},
-      {"at", "[MOMENT]", "Go to a point in time; without an argument, return to the present",
+      {"log", "[OPTIONS]", "Show the metadata log of the current topic or broker",
+       &MetadataShell::Log},
+      {"at", "[TIME|OFFSET]", "Go to a point in time, or back to the present",
        &MetadataShell::GoTo},
-      {"find", "[PATH]", "List all paths below it", &MetadataShell::Find},
-      {"tree", "[PATH]", "The same as cat", &MetadataShell::Cat},
-      {"pwd", "", "Show where you are", &MetadataShell::ShowPath},
-      {"help", "", "This list; more with --help after cat, blame, diff and log",
-       &MetadataShell::Help},
-      {"exit", "", "The end, as Ctrl-D", &MetadataShell::Exit},
+      {"find", "[PATH]", "List all paths under a path", &MetadataShell::Find},
+      {"tree", "[PATH]", "Same as cat", &MetadataShell::Cat},
+      {"pwd", "", "Print the current path", &MetadataShell::ShowPath},
+      {"help", "", "List the commands; cat, blame, diff and log take --help", &MetadataShell::Help},
+      {"exit", "", "Quit (or press Ctrl-D)", &MetadataShell::Exit},
   };
   return kVerbs;
 }
@@ -127,7 +126,8 @@ const std::vector<MetadataShell::Verb>& MetadataShell::Verbs() {
 int MetadataShell::Run(std::string_view line) {
   const std::optional<Words> words = WordsOf(line);
   if (!words) {
-    return QuestionExitCode("metadata shell", absl::InvalidArgumentError("a quote does not end"));
+    return QuestionExitCode("metadata shell",
+                            absl::InvalidArgumentError("a closing quote is missing"));
   }
   if (words->empty() || (*words)[0].starts_with('#')) return kExitDone;
   for (const Verb& verb : Verbs()) {
@@ -296,7 +296,10 @@ int MetadataShell::RunCommand(Words words) const {
   }
   all.insert(all.end(), words.begin() + 1, words.end());
   CommandLine line("quorate", "", "");
-  RegisterMetadataCommands(line.root());
+  const Command metadata = line.root().AddCommand("metadata", "");
+  RegisterMetadataLogCommand(metadata);
+  RegisterMetadataQuestionCommands(
+      metadata, takes_kafka_paths_ ? StateFormat::kKafkaShell : StateFormat::kNative);
   return line.Run(std::move(all));
 }
 

@@ -1,6 +1,7 @@
 // quorate metadata undo: takes back what one request changed, all of it or nothing.
 #include <memory>
 
+#include "absl/strings/str_format.h"
 #include "admin/deleted_topics.h"
 #include "admin/inverse.h"
 #include "base/printable.h"
@@ -46,10 +47,10 @@ absl::Status Undo(const UndoOptions& options) {
     for (const std::string& line : gaps) PrintLine("  not counted: " + Printable(line));
   }
   if (options.dry_run) return absl::OkStatus();
-  if (!Confirmed(options.yes, "Do that?")) return NotConfirmed();
+  if (!Confirmed(options.yes, "Apply these changes?")) return NotConfirmed();
   Q_ASSIGN_OR_RETURN(const auto displaced, ApplyInverse(*client, inverse, /*dry_run=*/false));
   Q_RETURN_IF_ERROR(RestoreDisplaced(*client, displaced, options.place.client));
-  PrintLine("Done");
+  PrintLine(absl::StrFormat("Undid the change at offset %d", options.index));
   return absl::OkStatus();
 }
 
@@ -61,10 +62,11 @@ void RegisterMetadataUndoCommand(Command metadata) {
       "undo",
       "Undo one request: revert its configuration or ACL changes, topic creations or deletions");
   AddServerOptions(undo, &options->place.client);
-  undo.Add("index", &options->index, "Index of one of its records, as shown by `metadata blame`")
+  undo.Add("offset", &options->index,
+           "Offset of the change, as `metadata log` and `metadata blame` show it")
       .Required();
   undo.AddFlag("--dry-run", &options->dry_run, "Only show what would change");
-  undo.AddFlag("-y,--yes", &options->yes, "Do not ask");
+  undo.AddFlag("-y,--yes", &options->yes, "Do not ask for confirmation");
   undo.OnRun([options] { return MetadataExitCode("not undone", Undo(*options)); });
   undo.Footer("Examples:\n  quorate metadata undo 12345 --dry-run\n  quorate metadata undo 12345");
 }

@@ -21,7 +21,7 @@ std::vector<std::string> UnappliedIn(const MetadataSource& source, bool is_unkno
     auto& [place, count] = kinds[key.second];
     if (count++ == 0)
       place =
-          absl::StrFormat("%s %d", one.in_snapshot ? "in the snapshot before record" : "at record",
+          absl::StrFormat("%s %d", one.in_snapshot ? "in the snapshot before offset" : "at offset",
                           key.first.value());
   }
   std::vector<std::string> lines;
@@ -51,7 +51,7 @@ absl::Status FinishReading(const MetadataSource& source, const MetadataPast& pas
   const KafkaRemarks* const kafka = source.remarks;
   if (kafka != nullptr && kafka->open_transaction && !to)
     SayOnStderr(absl::StrFormat(
-        "note: the metadata transaction at record %d has not ended, so its records are left out",
+        "note: the metadata transaction at offset %d has not ended, so its records are not applied",
         kafka->open_transaction->value()));
   const int64_t torn_bytes =
       std::max(past.log().torn_bytes(), kafka == nullptr ? 0 : kafka->torn_bytes);
@@ -64,7 +64,7 @@ absl::Status FinishReading(const MetadataSource& source, const MetadataPast& pas
 void NoteMissingAuthors(const MetadataSource& source) {
   static bool has_said = false;
   if (source.remarks != nullptr && !std::exchange(has_said, true))
-    SayOnStderr("note: a log of Apache Kafka, which does not say who asked for a change");
+    SayOnStderr("note: Apache Kafka's metadata log does not say who asked for a change");
 }
 
 }  // namespace quorate

@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/check.h"
+#include "metadata/cluster_time.h"
 #include "metadata/image_records.h"
 #include "metadata/testing/records.h"
 #include "raft/metadata_batch_codec.h"
@@ -11,6 +12,12 @@
 #include "storage/records/record_batch.h"
 
 namespace quorate::testing {
+
+std::string ClockTickRecord(WallMillis time) {
+  ClusterEra era;
+  era.time = time;
+  return RecordOf(era).SerializeAsString();
+}
 
 WrittenLog::WrittenLog(FileSystem* files, std::string directory)
     : files_(files), directory_(std::move(directory)) {

@@ -15,6 +15,9 @@
 
 namespace quorate::testing {
 
+// A cluster_time record without a jump.
+std::string ClockTickRecord(WallMillis time);
+
 class WrittenLog {
  public:
   // `directory` is made in `files`, which outlives this.

@@ -65,7 +65,7 @@ def test_acl_changes_are_blamed_in_words_and_undone(fixture):
         return on(node, "metadata", "blame", path, "-n", "1").splitlines()[-1]
 
     on(node, "acl", "add", "billing", "read", "write", "--topic", "invoices")
-    created = last("acl/billing")
+    created = on(node, "metadata", "blame", "acl/billing", "-n", "1")
     check("created ACL: User:billing may read topic invoices" in created, created)
     on(node, "acl", "add", "billing", "read", "--topic", "invoices", "--prefixed", "--deny")
     acls = on(node, "acl", "list")

@@ -58,8 +58,8 @@ def test_a_killed_leader_is_found(fixture):
     check("leader 2 -> 1" in text.splitlines()[1] and "created: leader 2" in text, text)
 
     changes = ask(node, "diff", str(before), "now", "orders")
-    check(re.search(r"^orders/0: leader 2 -> 1, in sync 2,1 -> 1", changes, re.M), changes)
-    check(f"from before record {before} (20" in changes, changes)
+    check(re.search(r"^orders/0: leader 2 -> 1, ISR 2,1 -> 1", changes, re.M), changes)
+    check(f"from before offset {before} (20" in changes, changes)
     check("brokers/2: fenced no -> yes" in ask(node, "diff", str(before), "now"), "the broker")
 
     then = ask_json(node, "cat", "orders/0", "--at", str(newest["index"]))
@@ -84,7 +84,7 @@ def test_what_another_client_changed_is_found(fixture):
     check([change["parts"][0]["words"] for change in blamed] ==
           ["1000000 -> 2000000", "set to 1000000"], blamed)
     check(blamed[0]["cause"]["client_id"] == "quorate-cli", blamed)
-    check("client 'quorate-cli' at 127.0.0.1, request " in ask(node, "blame", "orders"), "who asks")
+    check("'quorate-cli' at 127.0.0.1 [CreateTopics]\n" in ask(node, "blame", "orders"), "who asks")
     error = ask(node, "log", "--client", "by-hnad", code=1)
     check("the nearest is by-hand" in error and "quorate-cli" in error, error)
 
@@ -95,12 +95,12 @@ def test_a_deleted_topic_is_found(fixture):
     create(node, "orders", "-p", "3")
     on(node, "topic", "delete", "orders", "--yes")
     error = ask(node, "cat", "orders", code=1)
-    index = re.search(r"it went with record \d+ \(20.*--at (\d+) shows it", error)
+    index = re.search(r"it was deleted at offset \d+ \(20.*--at (\d+) shows", error)
     check(index, error)
     check("PARTITIONS" in ask(node, "cat", "orders", "--at", index[1]), "as it was")
     check(len(ask_json(node, "cat", "orders", "--at", index[1])["parts"]) == 4, "its partitions")
     newest = ask(node, "blame", "orders").splitlines()[1]
-    check("deleted; was: partitions 3" in newest and "DeleteTopics by User:" in newest, newest)
+    check("deleted; was: partitions 3" in newest and "[DeleteTopics]" in newest, newest)
     deleted = records(node, "--topic", "orders")[-1]
     found = (deleted["record"]["type"], deleted["path"])
     check(found == ("remove_topic", "topics/orders"), deleted)
@@ -115,11 +115,11 @@ def test_unknown_names_and_moments_are_refused(fixture):
             (("cat", "ordes"), 1, "the nearest is orders"),
             (("cat", "orders/7"), 1, "there are: 0, 1"),
             (("cat", "brokers/2"), 1, "there are: 1"),
-            (("cat", "orders/x"), 2, "no number of a partition"),
+            (("cat", "orders/x"), 2, "not a partition number"),
             (("cat", "orders", "--at", "yesterday"), 2, "'yesterday' is not a point in time"),
-            (("cat", "orders", "--at", "2099-01-01"), 2, "yet to come"),
-            (("cat", "orders", "--at", "99999"), 1, "there is no record 99999 yet"),
-            (("cat", "orders", "--at", "1"), 1, "it came with record"),
+            (("cat", "orders", "--at", "2099-01-01"), 2, "in the future"),
+            (("cat", "orders", "--at", "99999"), 1, "offset 99999 does not exist yet"),
+            (("cat", "orders", "--at", "1"), 1, "it was created at offset"),
             (("blame", "ordes"), 1, "the nearest is orders"),
             (("diff", "-1h", "now", "ordes"), 1, "the nearest is orders"),
             (("diff", "now", "1"), 2, "give the earlier point in time first"),
@@ -159,7 +159,7 @@ def test_users_text_stays_text(fixture):
     """A name in the log moves no cursor, whoever wrote it."""
     write_log(fixture, topic_batch(0, 1, b"x\x1b[2Jy"))
     for command in (["log"], ["cat", "topics"], ["cat", "unknown"], ["blame", "topics"],
-                    ["diff", "0", "now"], ["log", "--topic", "unknown"]):
+                    ["diff", "0", "now"], ["log", "--topic", "unknown"], ["log", "--oneline"]):
         _, out, err = quorate("metadata", command[0], fixture.directory, *command[1:])
         check("\x1b" not in out + err and "x\\x1b[2Jy" in out + err, f"{command}: {out} {err}")
     code, out, _ = quorate("metadata", "cat", fixture.directory, "topics", "-o", "json")
@@ -173,7 +173,8 @@ def test_secrets_of_users_are_not_printed(fixture):
         return record_batch(index, 1, 13, text_field(1, b"alice") + b"\x10\x01" + keys)
     write_log(fixture, user(0, b"PROOF-1"), user(1, b"PROOF-2"))
     for command in (["log"], ["state"], ["cat", "user_credential"], ["blame", "user_credential"],
-                    ["diff", "0", "now"], ["cat", "user_credential", "-o", "json"]):
+                    ["diff", "0", "now"], ["cat", "user_credential", "-o", "json"],
+                    ["log", "--oneline"]):
         code, out, err = quorate("metadata", command[0], fixture.directory, *command[1:])
         check(code == 0 and "alice" in out and "PROOF" not in out + err and
               b"PROOF".hex() not in out + err, f"{command}: {out} {err}")
@@ -208,7 +209,21 @@ def test_replaced_records_are_told_when_following(fixture):
         out, err = reader.communicate(timeout=20)
         names = [json.loads(line)["record"]["name"] for line in out.splitlines()]
         check(names == ["new", "newer"] and reader.returncode == 0, f"{names} {err}")
-        check("a new leader has replaced the records from 1 on" in err, err)
+        check("a new leader has replaced the records from offset 1 on" in err, err)
+
+
+def test_replaced_decisions_are_told_when_following(fixture):
+    write_log(fixture, topic_batch(0, 1, b"kept"), topic_batch(1, 1, b"replaced"))
+    with subprocess.Popen([BINARY, "metadata", "log", fixture.directory, "--oneline", "--follow"],
+                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True) as reader:
+        try:
+            for expected in "OFFSET", "topic kept", "topic replaced":
+                assert expected in reader.stdout.readline()
+            write_log(fixture, topic_batch(0, 1, b"kept"), topic_batch(1, 2, b"new"))
+            for expected in "replaced the records from offset 1 on", "topic new":
+                assert expected in reader.stdout.readline()
+        finally:
+            reader.terminate()
 
 
 def test_the_past_goes_back_to_the_oldest_snapshot(fixture):
@@ -224,10 +239,12 @@ def test_the_past_goes_back_to_the_oldest_snapshot(fixture):
                      if line[0].isdigit()), 0)
     oldest.count = 0
     eventually(lambda: oldest() > 60, "the log begins later", 60)
-    check(ask(node, "blame", "orders").startswith("known since record "), "blame")
+    check(ask(node, "blame", "orders").startswith("history starts at offset "), "blame")
     check("no change since" in ask(node, "blame", "orders"), "an old topic")
-    check(ask(node, "diff", "1", "now").startswith("known since record "), "diff")
-    check("known since record " in ask(node, "cat", "orders", "--at", "1", code=1), "cat")
+    check(ask(node, "diff", "1", "now").startswith("history starts at offset "), "diff")
+    check("history starts at offset " in ask(node, "cat", "orders", "--at", "1", code=1), "cat")
+    check("history starts at offset " in quorate("metadata", "log", node.data, "--oneline")[2],
+          "log")
     check(ask_json(node, "blame", "orders")["known_since"]["index"] > 1, "as JSON")
     # A record of the log that is left has its names, though the topic was made before it.
     on(node, "topic", "delete", "orders", "--yes")
@@ -245,7 +262,7 @@ def test_the_shell_keeps_its_place_and_its_moment(fixture):
         done, out, err = quorate("metadata", "shell", *place, stdin="\n".join(lines) + "\n")
         check(done == code, f"{lines}: exit {done}: {out} {err}")
         return out + err
-    check("it went with record" in shell("cat orders", code=1), "now it is gone")
+    check("it was deleted at offset" in shell("cat orders", code=1), "now it is gone")
     said = shell(f"at {before}", "cd orders", "ls", "cat /configs/orders", "cd ..", "ls", "exit",
                  "dog")
     check("\n0\n" in said and "retention.ms  1000000" in said and "\norders\n" in said, said)

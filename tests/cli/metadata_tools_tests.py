@@ -55,6 +55,10 @@ def test_a_dead_voter_has_a_growing_lag(fixture):
         lags.add(int(re.search(r"MaxFollowerLag: +(\d+)", said)[1]))
         return len(lags) > 3
     eventually(has_grown_twice, "the lag stays", 40, pause=0.5)
+    # The clock ticks that make the lag grow are no metadata.
+    assert "is silent" in cluster.run("metadata", "log", "--control")
+    for options in [], ["-o", "jsonl"], ["--oneline", "--all"]:
+        assert "is silent" not in cluster.run("metadata", "log", *options)
 
 
 def test_the_tools_read_our_files_and_a_corrupt_one_up_to_the_damage(fixture):
@@ -69,9 +73,11 @@ def test_the_tools_read_our_files_and_a_corrupt_one_up_to_the_damage(fixture):
         "first", "second"]
     listed = tool(f"kafka-metadata-shell --snapshot {segment} ls /image/topics/byName").stdout
     assert listed.split() == ["first", "second"]
+    shown = tool(f"kafka-metadata-shell --snapshot {segment} cat /image/topics/byName/first").stdout
+    assert shown.startswith("now, behind record ") and "IN SYNC" in shown
     data = segment.read_bytes()
     segment.write_bytes(data.replace(b"second", b"SECOND"))
-    for command in "log", "cat":
+    for command in "log", "log --oneline", "cat":
         done = tool(f"quorate metadata {command} {segment}", code=4)
         check("first" in done.stdout and "position" in done.stderr, done)
     done = tool(f"quorate why {node.data}", code=4)

@@ -42,11 +42,11 @@ def test_an_impossible_undo_announces_nothing(fixture):
         produce_lines(node, "t", "a")
         on(node, "topic", "delete", "t", "--yes", *flags)
     text = on(node, "metadata", "undo", last_change(node, "topics/t"), "--yes", code=FAILED)
-    check("comes back" not in text, text)
+    check("restore the topic" not in text, text)
     produce_lines(node, "t", "b")
     on(node, "topic", "restore", "t")
     text = on(node, "metadata", "undo", last_change(node, "topics/t"), "--yes", code=FAILED)
-    check("t-meanwhile" in text and "comes back" not in text, text)
+    check("t-meanwhile" in text and "restore the topic" not in text, text)
 
 
 def test_a_drain_names_what_stays_and_unknown_amounts_are_no_zeros(fixture):

@@ -62,7 +62,7 @@ def test_each_read_only_command_is_complete_or_names_the_broker_that_is_down(fix
 
     def run(line):
         code, out, err = quorate(*line.split(), "--bootstrap-server", cluster.nodes[1].address)
-        return code, re.sub(r"now, behind record.*", "", out + err)
+        return code, re.sub(r"now, after offset.*", "", out + err)
 
     before = {line: run(line) for line in COMPLETE}
     cluster.nodes[3].kill()

@@ -102,7 +102,7 @@ def pages(port, login):
         path = waiting.pop()
         if path not in seen:
             status, seen[path] = ask(port, path, login)
-            check(status == 200 or "is not there now" in seen[path], f"{path}: {status}")
+            check(status == 200 or "does not exist now" in seen[path], f"{path}: {status}")
             waiting += map(html.unescape, re.findall(r'href="(/[^"]*)"', seen[path]))
     return seen
 

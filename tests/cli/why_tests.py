@@ -47,7 +47,7 @@ def test_a_cluster_without_that_request_says_so(fixture):
     code, _, err = quorate("metadata", "log", os.path.join(fixture.directory, "nowhere"))
     check(code == FAILED and "nowhere" in err, err)
     code, _, err = quorate("metadata", "diff", "--bootstrap-server", node.address)
-    check(code == 2 and "the earlier point in time is missing" in err, err)
+    check(code == 2 and "FROM is required" in err, err)
 
 
 @pytest.mark.quick_disk
@@ -272,14 +272,14 @@ def test_what_a_request_changed_is_taken_back(fixture):
 
     index = changed("configs/orders/retention.ms")
     shown = on(node, "metadata", "undo", index, "--dry-run")
-    check("retention.ms: set to 1000000 again" in shown and "segment.ms: not set" in shown, shown)
+    check("retention.ms: revert to 1000000" in shown and "segment.ms: remove" in shown, shown)
     check(changed("configs/orders/retention.ms") == index, "a dry run changes nothing")
     check("not confirmed" in on(node, "metadata", "undo", index, code=FAILED), "unasked")
     on(node, "metadata", "undo", index, "--yes")
     settings = on(node, "metadata", "cat", "configs/orders")
     check("1000000" in settings and "segment.ms" not in settings, settings)
     error = on(node, "metadata", "undo", index, "--yes", code=FAILED)
-    check(f"record {changed('configs/orders/retention.ms')} changed" in error, error)
+    check(f"again at offset {changed('configs/orders/retention.ms')} " in error, error)
 
     create(node, "mistake", "-c", "retention.ms=7000000")
     on(node, "metadata", "undo", changed("mistake"), "--yes")

@@ -69,11 +69,12 @@ def test_the_files_of_a_killed_kafka():
         questions = [
             (["cat", directory, "orders/2"], 0, "orders/2  1 "),
             (["cat", directory, "configs/orders"], 0, "retention.ms  3600000"),
-            (["cat", directory, "old"], 1, f"it went with record {removed['index']}"),
+            (["cat", directory, "old"], 1, f"deleted at offset {removed['index']}"),
             (["cat", directory, "old", "--at", removed["index"]], 0, "old/11"),
             (["diff", directory, 0], 0, "orders: created: partitions 3"),
             (["blame", directory, "configs/orders"], 0, "retention.ms: set to 3600000"),
             (["log", directory], 0, "RegisterControllerRecord"),
+            (["log", directory, "--oneline"], 0, "deleted topic old (12 partitions)"),
             (["log", directory, "--control"], 0, "leader-change"),
             (["snapshots", directory], 0, " records, "),
             (["state", directory], 0, '"name":"metadata.version"'),
@@ -88,3 +89,4 @@ def test_the_files_of_a_killed_kafka():
         for question, wanted, text in questions:
             code, said = quorate(binary, *question)
             assert code == wanted and text in said and "DAMAGED" not in said, (question, said)
+            assert "CORRUPT" not in said, (question, said)
