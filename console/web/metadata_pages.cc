@@ -10,20 +10,24 @@
 
 #include "absl/strings/str_join.h"
 #include "base/event_loop.h"
+#include "base/printable.h"
 #include "base/status_macros.h"
 #include "console/cluster_health.h"
 #include "console/web/frame.h"
+#include "console/web/metadata_log_form.h"
 #include "console/web/past_html.h"
 #include "console/web/past_reader.h"
 #include "console/web/topic_pages.h"
 #include "diagnosis/for_people.h"
+#include "history/bookkeeping.h"
+#include "history/decision_log.h"
 #include "history/moment.h"
-#include "history/timeline.h"
 
 namespace quorate {
 namespace {
 
 constexpr size_t kDecisions = 50;       // on a page
+constexpr size_t kMaxRead = 200;        // decisions in one read, with those that get no line
 constexpr int64_t kMostRecords = 2000;  // of these
 constexpr size_t kMostBlamed = 100;
 constexpr size_t kMostDifferences = 250;
@@ -36,10 +40,10 @@ Html Top(std::string_view here, std::string_view title) {
     std::string_view url;
     std::string_view title;
   };
-  constexpr Tab kTabs[] = {{"timeline", "/metadata", "Decisions"},
-                           {"state", "/metadata/state", "State then and now"},
-                           {"diff", "/metadata/diff", "Two points in time compared"},
-                           {"blame", "/metadata/blame", "What shaped it"}};
+  constexpr Tab kTabs[] = {{"timeline", "/metadata", "Log"},
+                           {"state", "/metadata/state", "State"},
+                           {"diff", "/metadata/diff", "Diff"},
+                           {"blame", "/metadata/blame", "Blame"}};
   Html out;
   out << "<h1>" << title << "</h1><nav class=\"tabs\" aria-label=\"Metadata\">";
   for (const Tab& tab : kTabs) out << TabLink(tab.url, tab.title, tab.name == here);
@@ -56,13 +60,14 @@ WebPage PageOf(std::string_view here, std::string title) {
 
 void NoteKnownSince(const KnownSince& since, Html* out) {
   if (since.index == LogIndex(0)) return;
-  *out << "<p class=\"dim\">Known since record " << since.index.value() << " ("
-       << TimeElement(since.time) << "): what was before is not on this disk.</p>";
+  *out << "<p class=\"dim\">History starts at offset " << since.index.value() << " ("
+       << TimeElement(since.time) << "): this node no longer has earlier changes.</p>";
 }
 
 struct TimelineAnswer {
   KnownSince since;
-  Timeline timeline;
+  std::vector<DecisionLine> lines;
+  std::optional<LogIndex> older;  // `before` of the next page; nullopt: there is none
 };
 struct StateAnswer {
   KnownSince since;
@@ -78,22 +83,25 @@ struct BlameAnswer {
   std::vector<PastDecision> decisions;
 };
 
-// If routine decisions are folded, it reads further while they would leave the page nearly empty.
-absl::StatusOr<TimelineAnswer> ReadTimeline(MetadataPast& past, const WantedRecords& wanted,
-                                            std::optional<LogIndex> before, bool folds) {
+// Reads further while hidden and folded decisions would leave the page nearly empty.
+absl::StatusOr<TimelineAnswer> ReadTimeline(MetadataPast& past, const DecisionQuery& query) {
   constexpr int kMaxRounds = 4;
-  constexpr int64_t kMinRows = 5;
-  Timeline all;
-  for (int round = 0; round < kMaxRounds; ++round) {
-    Q_ASSIGN_OR_RETURN(Timeline next,
-                       LatestDecisions(&past, wanted, before, kDecisions, kMostRecords));
-    all.more = next.more;
-    for (PastDecision& decision : next.decisions) all.decisions.push_back(std::move(decision));
-    const int64_t folded = folds ? std::ranges::count_if(all.decisions, IsRoutine) : 0;
-    if (!all.more || folded == 0 || std::ssize(all.decisions) - folded >= kMinRows) break;
-    before = all.decisions.back().batch->first;
+  constexpr size_t kMinRows = 10;
+  DecisionLog log(&past, query);
+  TimelineAnswer answer;
+  for (int round = 0; round < kMaxRounds && log.has_older() && answer.lines.size() < kMinRows;
+       ++round) {
+    Q_ASSIGN_OR_RETURN(std::vector<DecisionLine> lines, log.ReadOlder(kMaxRead, kMostRecords));
+    for (DecisionLine& line : lines) answer.lines.push_back(std::move(line));
   }
-  return TimelineAnswer{past.known_since(), std::move(all)};
+  log.FinishRun(&answer.lines);
+  if (log.has_older()) answer.older = log.read_from();
+  if (answer.lines.size() > kDecisions) {
+    answer.lines.resize(kDecisions);
+    answer.older = answer.lines.back().begin;
+  }
+  answer.since = past.known_since();
+  return answer;
 }
 
 absl::StatusOr<DiffAnswer> Compare(MetadataPast& past, const Moment& from, const Moment& to,
@@ -126,81 +134,60 @@ void MetadataPages::AddTo(Router* router) {
 }
 
 void MetadataPages::AnswerTimeline(const WebRequest& request, HttpServer::Reply reply) {
-  WebPage page = PageOf("timeline", "Decisions about the cluster");
-  const std::string topic = request.Word("topic");
-  const std::string broker = request.Word("broker");
-  const std::string client = request.Word("client");
-  page.body << "<form>";
-  page.body << TextField("Topic", "topic", topic, "any");
-  page.body << TextField("Broker", "broker", broker, "any");
-  page.body << TextField("Client id", "client", client, "any");
-  const bool folds = request.Word("isr").empty();
-  page.body << Checkbox("With routine ISR changes", "isr", !folds)
-            << "<button>Show</button></form>";
-  WantedRecords wanted = {topic, std::nullopt, "", client};
-  if (!broker.empty()) {
-    const std::optional<int64_t> id = request.Number("broker");
-    if (!id || *id < 0 || *id > INT32_MAX) {
-      return reply(Refused(page, absl::InvalidArgumentError("A broker is a number, as 2.")));
-    }
-    wanted.broker = static_cast<int32_t>(*id);
-  }
-  std::optional<LogIndex> before;
-  if (const auto number = request.Number("before"))
-    before = LogIndex(std::max<int64_t>(*number, 0));
-  const auto url = [topic, broker, client](LogIndex last, bool with_isr = true) {
-    return UrlOf({"metadata"}, {{"topic", topic},
-                                {"broker", broker},
-                                {"client", client},
-                                {"isr", with_isr ? "on" : ""},
-                                {"before", std::to_string(last.value())}});
-  };
+  WebPage page = PageOf("timeline", "Metadata log");
+  const MetadataLogForm form(request);
+  page.body << form.ToHtml();
   env_->past->Ask<TimelineAnswer>(
-      [wanted, before, folds](MetadataPast& past) {
-        return ReadTimeline(past, wanted, before, folds);
+      [form,
+       now = env_->loop->clock().WallNow()](MetadataPast& past) -> absl::StatusOr<TimelineAnswer> {
+        Q_ASSIGN_OR_RETURN(const DecisionQuery query, form.ToQuery(past, now));
+        return ReadTimeline(past, query);
       },
-      guard_.Wrap([page, url, before, folds,
+      guard_.Wrap([page, form,
                    reply = std::move(reply)](absl::StatusOr<TimelineAnswer> answer) mutable {
         if (!answer.ok()) return reply(Refused(page, answer.status()));
-        const Timeline& timeline = answer->timeline;
-        if (timeline.decisions.empty()) {
-          page.body << "<p>No decision fits.</p>";
+        if (!answer->lines.empty()) {
+          page.body << TableOf(answer->lines,
+                               [&form](LogIndex end) { return form.Unfolded().UrlBefore(end); });
+        } else if (answer->older) {
+          page.body << "<p>This part of the log has only bookkeeping.</p>";
         } else {
-          page.body << TableOf(timeline.decisions, StatePath(), folds ? UnfoldedUrl(url) : nullptr);
+          page.body << "<p>No decision matches.</p>";
         }
         page.body << "<nav class=\"pager\" aria-label=\"Pages\">";
-        if (before) page.body << "<a href=\"/metadata\">Latest</a> ";
-        if (timeline.more) {
-          page.body << "<a rel=\"next\" href=\""
-                    << url(timeline.decisions.back().batch->first, !folds) << "\">Older</a>";
-        }
+        if (!form.is_first_page())
+          page.body << "<a href=\"" << form.UrlBefore(std::nullopt) << "\">Latest</a> ";
+        if (answer->older)
+          page.body << "<a rel=\"next\" href=\"" << form.UrlBefore(answer->older) << "\">Older</a>";
         page.body << "</nav>";
-        if (!timeline.more) NoteKnownSince(answer->since, &page.body);
+        if (!answer->older) NoteKnownSince(answer->since, &page.body);
         reply(Framed(page));
       }));
 }
 
 void MetadataPages::AnswerState(const WebRequest& request, HttpServer::Reply reply) {
-  WebPage page = PageOf("state", "The state, then and now");
+  WebPage page = PageOf("state", "Metadata state");
   const std::string path_text = request.Word("path");
   const std::string at = request.Word("at").empty() ? "now" : request.Word("at");
   const absl::StatusOr<StatePath> path = StatePath::Parse(path_text);
   const absl::StatusOr<Moment> moment = ParseMoment(at, env_->loop->clock().WallNow());
   const int64_t end = env_->cluster->image()->index().value();
-  auto finish = [page, path_text, at, end, reply = std::move(reply)](
+  const bool shows_all = !request.Word("all").empty();
+  auto finish = [page, path_text, at, end, shows_all, reply = std::move(reply)](
                     const KnownSince& since, const absl::StatusOr<PastState>& state) mutable {
     const int64_t here = state.ok() ? state->place.index.value() : end;
     page.body << "<form data-live>";
-    page.body << TextField("Of what", "path", path_text, kPathHint);
-    page.body << TextField("Before record, or when", "at", at, "812, -2h, 2026-12-19 03:14, now");
-    page.body << "<button>Show</button><label class=\"long\" hidden>The known past"
+    page.body << TextField("Path", "path", path_text, kPathHint);
+    page.body << TextField("Before offset or time", "at", at, "812, -2h, 2026-12-19 03:14, now");
+    page.body << Checkbox("Internal counters", "all", shows_all)
+              << "<button>Show</button><label class=\"long\" hidden>History"
                  "<input type=\"range\" min=\""
               << since.index.value() << "\" max=\"" << end << "\" value=\"" << here
               << "\"></label></form><div id=\"state\">";
     if (state.ok()) {
       page.body << "<p class=\"dim\">" << ToString(state->place) << "</p>"
                 << TablesOf(state->parts);
-      if (state->parts.empty()) page.body << "<p>There is nothing.</p>";
+      if (state->parts.empty()) page.body << "<p>No entries.</p>";
     } else {
       Refuse(state.status(), &page);
     }
@@ -212,10 +199,14 @@ void MetadataPages::AnswerState(const WebRequest& request, HttpServer::Reply rep
     return finish({}, path.ok() ? moment.status() : path.status());
   }
   env_->past->Ask<StateAnswer>(
-      [path = *path, moment = *moment](MetadataPast& past) -> absl::StatusOr<StateAnswer> {
+      [path = *path, moment = *moment,
+       shows_all](MetadataPast& past) -> absl::StatusOr<StateAnswer> {
         const absl::StatusOr<std::optional<LogIndex>> index = past.Find(moment);
         if (!index.ok()) return StateAnswer{past.known_since(), index.status()};
         absl::StatusOr<PastState> state = StateBefore(&past, *index, path);
+        if (state.ok() && path.parts().empty() && !shows_all)
+          std::erase_if(state->parts,
+                        [](const StatePart& one) { return IsBookkeepingPart(one.path); });
         return StateAnswer{past.known_since(), std::move(state)};
       },
       guard_.Wrap([finish = std::move(finish)](absl::StatusOr<StateAnswer> answer) mutable {
@@ -225,16 +216,17 @@ void MetadataPages::AnswerState(const WebRequest& request, HttpServer::Reply rep
 }
 
 void MetadataPages::AnswerDiff(const WebRequest& request, HttpServer::Reply reply) {
-  WebPage page = PageOf("diff", "Two points in time compared");
+  WebPage page = PageOf("diff", "Metadata diff");
   const std::string from = request.Word("from");
   const std::string to = request.Word("to");
   const std::string path_text = request.Word("path");
   page.body << "<form>";
   page.body << TextField("From", "from", from.empty() ? "-1h" : from, "-1h");
   page.body << TextField("To", "to", to.empty() ? "now" : to, "now");
-  page.body << TextField("Only of", "path", path_text, kPathHint);
+  page.body << TextField("Path", "path", path_text, kPathHint);
   const bool epochs = !request.Word("epochs").empty();
-  page.body << Checkbox("With epochs", "epochs", epochs) << "<button>Compare</button></form>";
+  page.body << Checkbox("Epoch-only changes", "epochs", epochs)
+            << "<button>Compare</button></form>";
   const WallMillis now = env_->loop->clock().WallNow();
   const absl::StatusOr<Moment> begin = ParseMoment(from.empty() ? "-1h" : from, now);
   const absl::StatusOr<Moment> end = ParseMoment(to.empty() ? "now" : to, now);
@@ -255,8 +247,9 @@ void MetadataPages::AnswerDiff(const WebRequest& request, HttpServer::Reply repl
         page.body << "<p class=\"dim\">From " << ToString(diff.from) << " to " << ToString(diff.to)
                   << "</p>" << ListOf(diff.changes, StatePath(), kMostDifferences);
         if (left_out > 0) {
-          page.body << "<p class=\"dim\">Left out, as only epochs and counters differ: " << left_out
-                    << "</p>";
+          page.body << "<p class=\"dim\">"
+                    << Counted(static_cast<int64_t>(left_out), "epoch-only change")
+                    << " hidden</p>";
         } else if (diff.changes.empty()) {
           page.body << "<p>Nothing changed.</p>";
         }
@@ -271,26 +264,29 @@ void MetadataPages::AnswerBlame(const WebRequest& request, HttpServer::Reply rep
     text = absl::StrJoin(request.path().begin() + 2, request.path().end(), "/");
   }
   const absl::StatusOr<StatePath> path = StatePath::Parse(text);
-  WebPage page = PageOf("blame", path.ok() && !text.empty() ? "What shaped " + path->ToShortString()
-                                                            : "What shaped it");
+  WebPage page = PageOf("blame", path.ok() && !text.empty() ? "History of " + path->ToShortString()
+                                                            : "Metadata blame");
   if (path.ok() && path->parts().size() >= 2 && path->parts()[0] == "topics" &&
       env_->cluster->image()->FindTopicByName(path->parts()[1]) != nullptr) {
     page.section = "topics";
     page.body = Html() << "<h1>" << page.title << "</h1>" << TopicTabs(path->parts()[1], "history");
   }
   page.body << "<form action=\"/metadata/blame\">";
-  page.body << TextField("Of what", "path", path.ok() ? path->ToShortString() : text, kPathHint);
-  page.body << "<button>Show</button></form>";
+  page.body << TextField("Path", "path", path.ok() ? path->ToShortString() : text, kPathHint);
+  const bool epochs = !request.Word("epochs").empty();
+  page.body << Checkbox("Epoch-only changes", "epochs", epochs) << "<button>Show</button></form>";
   if (text.empty()) return reply(Framed(page));
   if (!path.ok()) return reply(Refused(page, path.status()));
   UnfoldedUrl unfolded;
   // The history of a single partition is mostly that of its ISR.
-  if (request.Word("isr").empty() && path->parts().size() < 3)
+  if (request.Word("isr").empty() && !epochs && path->parts().size() < 3)
     unfolded = [url = BlameUrl(*path)](LogIndex) { return url + "?isr=on"; };
   env_->past->Ask<BlameAnswer>(
-      [path = *path](MetadataPast& past) -> absl::StatusOr<BlameAnswer> {
-        Q_ASSIGN_OR_RETURN(std::vector<PastDecision> decisions,
-                           DecisionsOn(&past, path, kMostBlamed + 1));
+      [path = *path, epochs](MetadataPast& past) -> absl::StatusOr<BlameAnswer> {
+        int64_t hidden = 0;
+        Q_ASSIGN_OR_RETURN(
+            std::vector<PastDecision> decisions,
+            DecisionsOn(&past, path, kMostBlamed + 1, std::nullopt, epochs ? nullptr : &hidden));
         return BlameAnswer{past.known_since(), std::move(decisions)};
       },
       guard_.Wrap([page, path = *path, unfolded,
@@ -299,9 +295,9 @@ void MetadataPages::AnswerBlame(const WebRequest& request, HttpServer::Reply rep
         const bool more = answer->decisions.size() > kMostBlamed;
         if (more) answer->decisions.pop_back();
         page.body << "<p><a href=\"" << UrlOf({"metadata", "state"}, {{"path", path.ToString()}})
-                  << "\">As it is, and was</a></p>";
+                  << "\">Current and earlier states</a></p>";
         if (answer->decisions.empty()) {
-          page.body << "<p>No change since.</p>";
+          page.body << "<p>No change is recorded.</p>";
         } else {
           page.body << TableOf(answer->decisions, path, unfolded);
         }

@@ -2,7 +2,7 @@
 //
 // How the cluster's state came to be, from this node's metadata log:
 //
-//   /metadata?topic=orders&broker=2&client=billing&before=812    decisions, the latest first
+//   /metadata?topic=orders&broker=2&client=billing&before=812    see metadata_log_form.h
 //   /metadata/state?path=orders/3&at=812                         a part of the state, then or now
 //   /metadata/diff?from=-2h&to=now&path=orders                   what differs between two moments
 //   /metadata/blame/topics/orders/3                              what shaped a part of it

@@ -5,6 +5,8 @@
 
 #include "base/printable.h"
 #include "console/web/frame.h"
+#include "history/bookkeeping.h"
+#include "history/cause_words.h"
 #include "security/rights/right_words.h"
 
 namespace quorate {
@@ -12,61 +14,61 @@ namespace {
 
 constexpr size_t kMostChanges = 8;  // of one decision
 constexpr size_t kMostParts = 300;
-
-bool IsIsrChange(const PartChange& change) {
-  const auto is_isr = [](const FieldChange& field) { return field.now.name == "isr"; };
-  return change.kind == PartChange::Kind::kChanged && std::ranges::any_of(change.fields, is_isr) &&
-         std::ranges::all_of(change.fields, [&](const FieldChange& field) {
-           return is_isr(field) || field.now.minor;
-         });
-}
+constexpr size_t kMaxUnbrokenValue = 20;  // bytes
 
 Html ChangesOf(const PastDecision& decision, const StatePath& path, bool folds) {
-  const int64_t folded = folds ? std::ranges::count_if(decision.changes, IsIsrChange) : 0;
+  const int64_t folded = folds ? std::ranges::count_if(decision.changes, IsIsrOnlyChange) : 0;
   if (folded == 0) {
     const Cause cause = DecodeCause(decision.batch->cause).value_or(Cause());
     return ListOf(decision.changes, path, kMostChanges, UserOf(cause.principal));
   }
   std::vector<PartChange> others = decision.changes;
-  std::erase_if(others, IsIsrChange);
+  std::erase_if(others, IsIsrOnlyChange);
   return ListOf(others, path, kMostChanges)
          << "<div class=\"dim\">" << Counted(folded, "ISR change") << "</div>";
 }
 
-void AddRow(const PastDecision& decision, const StatePath& path, bool folds, Html* out) {
-  const std::string first = std::to_string(decision.records.front().value());
-  const LogIndex begin = decision.batch->first;
+// Opens a row with the cells for the offset and the time.
+void OpenDecisionRow(LogIndex offset, LogIndex begin, LogIndex end, WallMillis time, Html* out) {
   *out << "<tr><td class=\"n\"><a title=\"All that this decision changed\" href=\""
-       << UrlOf({"metadata", "diff"}, {{"from", std::to_string(begin.value())},
-                                       {"to", std::to_string(decision.batch->end().value())}})
-       << "\">" << first << "</a><td>" << TimeElement(decision.batch->append_time) << "<td>";
-  if (decision.changes.empty()) {
-    *out << "<span class=\"dim\">nothing that is shown</span>";
+       << UrlOf({"metadata", "diff"},
+                {{"from", std::to_string(begin.value())}, {"to", std::to_string(end.value())}})
+       << "\">" << offset.value() << "</a><td>" << TimeElement(time);
+}
+
+// The tooltip has the details of the request.
+Html RequesterHtml(const Cause& cause) {
+  return Html() << "<span title=\"" << WhoAndWhy(cause) << "\">" << RequesterOf(cause) << "</span>";
+}
+
+// Empty if `quorate metadata undo` cannot revert such a request.
+Html UndoLinkOf(const Cause& cause, LogIndex offset) {
+  const bool can_undo = cause.principal.starts_with("User:") &&
+                        (cause.trigger.ends_with("AlterConfigs") ||
+                         cause.trigger.ends_with("Topics") || cause.trigger.ends_with("Acls"));
+  if (!can_undo) return {};
+  return Html() << " &middot; <a href=\""
+                << UrlOf({"metadata", "undo"}, {{"record", std::to_string(offset.value())}})
+                << "\">how to undo it</a>";
+}
+
+void AddRow(const PastDecision& decision, const StatePath& path, bool folds, Html* out) {
+  const MetadataBatch& batch = *decision.batch;
+  OpenDecisionRow(decision.records.front(), batch.first, batch.end(), batch.append_time, out);
+  const absl::StatusOr<Cause> cause = DecodeCause(batch.cause);
+  *out << "<td>" << RequesterHtml(cause.value_or(Cause())) << "<td>"
+       << ChangesOf(decision, path, folds) << "<td>";
+  if (cause.ok()) {
+    *out << ReasonOf(*cause) << UndoLinkOf(*cause, decision.records.front());
   } else {
-    *out << ChangesOf(decision, path, folds);
-  }
-  const absl::StatusOr<Cause> cause = DecodeCause(decision.batch->cause);
-  *out << "<td>";
-  if (!cause.ok()) {
     *out << std::string(cause.status().message());
-  } else if (cause->client_id.empty()) {
-    *out << WhoAndWhy(*cause);
-  } else {
-    *out << "<span title=\"" << WhoAndWhy(*cause) << "\">" << WhoInShort(*cause) << "</span>, by "
-         << cause->trigger;
-    // The reason of these only repeats the changes beside it.
-    const bool repeats = cause->trigger.ends_with("AlterConfigs") ||
-                         cause->trigger == "DeleteTopics" || cause->trigger == "CreatePartitions";
-    if (!cause->reason.empty() && !repeats) *out << ": " << cause->reason;
-  }
-  const bool can_undo = cause.ok() && cause->principal.starts_with("User:") &&
-                        (cause->trigger.ends_with("AlterConfigs") ||
-                         cause->trigger.ends_with("Topics") || cause->trigger.ends_with("Acls"));
-  if (can_undo) {
-    *out << " &middot; <a href=\"" << UrlOf({"metadata", "undo"}, {{"record", first}})
-         << "\">how to undo it</a>";
   }
   *out << "</tr>";
+}
+
+Html OpenDecisionTable() {
+  return Html() << "<table class=\"stack\"><thead><tr><th class=\"n\">Offset<th>Time (UTC)<th>Who"
+                   "<th>What<th>Why</tr></thead><tbody>";
 }
 
 }  // namespace
@@ -102,26 +104,43 @@ Html ListOf(const std::vector<PartChange>& changes, const StatePath& path, size_
   return out;
 }
 
-bool IsRoutine(const PastDecision& decision) {
-  return !decision.changes.empty() && std::ranges::all_of(decision.changes, IsIsrChange);
+Html TableOf(const std::vector<DecisionLine>& lines, const UnfoldedUrl& unfolded_url) {
+  Html out = OpenDecisionTable();
+  for (const DecisionLine& line : lines) {
+    OpenDecisionRow(line.offset, line.begin, line.end, line.time, &out);
+    out << "<td>" << RequesterHtml(line.cause) << "<td>";
+    for (const ChangePhrase& phrase : line.what) {
+      out << "<div>" << phrase.lead;
+      if (!phrase.subject.empty())
+        out << "<a href=\"" << BlameUrl(phrase.path) << "\">" << phrase.subject << "</a>";
+      out << phrase.tail << "</div>";
+    }
+    out << "<td>";
+    if (line.decisions > 1) {
+      out << "<a href=\"" << unfolded_url(line.end) << "\">" << line.why << "</a>";
+    } else {
+      out << line.why << UndoLinkOf(line.cause, line.offset);
+    }
+    out << "</tr>";
+  }
+  return out << "</tbody></table>";
 }
 
 Html TableOf(const std::vector<PastDecision>& decisions, const StatePath& path,
              const UnfoldedUrl& unfolded_url) {
-  Html out;
-  out << "<table class=\"stack\"><thead><tr><th class=\"n\">Record<th>Time (UTC)<th>Change"
-         "<th>Who and why</tr></thead><tbody>";
+  Html out = OpenDecisionTable();
   const bool folds = unfolded_url != nullptr;
   for (auto it = decisions.begin(); it != decisions.end();) {
-    if (!folds || !IsRoutine(*it)) {
+    if (!folds || !IsRoutineIsrDecision(*it)) {
       AddRow(*it++, path, folds, &out);
       continue;
     }
     const MetadataBatch& latest = *it->batch;
     int64_t count = 0;
-    for (; it != decisions.end() && IsRoutine(*it); ++it) count += std::ssize(it->changes);
+    for (; it != decisions.end() && IsRoutineIsrDecision(*it); ++it)
+      count += std::ssize(it->changes);
     out << "<tr class=\"dim\"><td><td>" << TimeElement(latest.append_time)
-        << "<td colspan=\"2\"><a href=\"" << unfolded_url(latest.end()) << "\">"
+        << "<td><td colspan=\"2\"><a href=\"" << unfolded_url(latest.end()) << "\">"
         << Counted(count, "routine ISR change") << "</a></tr>";
   }
   return out << "</tbody></table>";
@@ -144,13 +163,17 @@ Html TablesOf(const std::vector<StatePart>& parts) {
     }
     out << "<tr><td class=\"name\"><a href=\"" << BlameUrl(parts[i].path) << "\">"
         << parts[i].path.ToShortString() << "</a>";
-    for (const PartField& field : parts[i].fields) out << "<td>" << ToString(field.value);
+    for (const PartField& field : parts[i].fields) {
+      const std::string value = ToString(field.value);
+      // IDs and addresses may break anywhere, so that the table fits the window.
+      (value.size() > kMaxUnbrokenValue ? out << "<td class=\"name\">" : out << "<td>") << value;
+    }
     out << "</tr>";
   }
   if (!header.empty()) out << "</tbody></table></div>";
   if (parts.size() > kMostParts) {
     out << "<p class=\"dim\">and " << Grouped(static_cast<int64_t>(parts.size() - kMostParts))
-        << " more: a longer path shows less</p>";
+        << " more; enter a longer path to see them</p>";
   }
   return out;
 }

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "console/web/html.h"
+#include "history/decision_log.h"
 #include "history/past_answers.h"
 
 namespace quorate {
@@ -19,11 +20,11 @@ namespace quorate {
 // "/metadata/blame/topics/orders/3".
 std::string BlameUrl(const StatePath& path);
 
-// True if it only shrinks or expands ISRs, and none has fallen below min.insync.replicas.
-bool IsRoutine(const PastDecision& decision);
-
 // The address of a page that shows the decisions before an index without folding any.
 using UnfoldedUrl = std::function<std::string(LogIndex)>;
+
+// The Log tab's table. A line that folds several decisions links to `unfolded_url`.
+Html TableOf(const std::vector<DecisionLine>& lines, const UnfoldedUrl& unfolded_url);
 
 // A table of decisions: when, what changed, who asked and why. Paths that are `path` are left out.
 // Unless `unfolded_url` is null, each run of routine decisions is one row with a link.

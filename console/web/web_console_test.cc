@@ -76,14 +76,39 @@ TEST_F(WebConsoleTest, TheTimelineSaysWhoAskedAndKeepsItText) {
   const HttpResponse page = Ask("/metadata");
   EXPECT_TRUE(Has(page, "CreateTopics, client &#39;&lt;b&gt;shop&lt;/b&gt;&#39;"));
   EXPECT_TRUE(Has(Ask("/metadata?client=%3Cb%3Eshop%3C%2Fb%3E"), "CreateTopics"));
-  EXPECT_TRUE(Has(Ask("/metadata?client=nobody"), "No decision fits"));
+  EXPECT_TRUE(Has(Ask("/metadata?client=nobody"), "No decision matches"));
   EXPECT_FALSE(Has(Ask("/metadata?before=2"), "CreateTopics"));
   EXPECT_EQ(Ask("/metadata?broker=two").status, 400);
 }
 
+TEST_F(WebConsoleTest, ClockTicksDoNotPushAFailoverOffTheLog) {
+  Add({FenceRecord(1, 0, true), IsrRecord(kOrders, 0, {2}, 2)}, {.reason = "node 1 left"});
+  for (int i = 1; i <= 250; ++i) Add({ClockTickRecord(2000 * i)}, {.trigger = "cluster-time"});
+  for (const char* path : {"/metadata", "/metadata?all=on"}) {
+    const HttpResponse page = Ask(path);
+    EXPECT_TRUE(Has(page, "fenced <a href=\"/metadata/blame/brokers/1\">broker 1</a>")) << path;
+    EXPECT_FALSE(Has(page, "cluster-time") || Has(page, "Older")) << path;
+  }
+  EXPECT_TRUE(Has(Ask("/metadata?type=cluster_time"), "type=cluster_time&amp;before=206\">Older"));
+  EXPECT_FALSE(Has(Ask("/metadata/state"), "cluster_time/cluster"));
+  EXPECT_TRUE(Has(Ask("/metadata/state?all=on"), "cluster_time/cluster"));
+}
+
+TEST_F(WebConsoleTest, TheLogIsFilteredByTypeAndTime) {
+  Add({TopicConfigRecord("orders", "retention.ms", "5")}, {});  // offset 4
+  for (const char* filter : {"type=config", "since=4"}) {
+    const HttpResponse page = Ask(std::string("/metadata?") + filter);
+    EXPECT_TRUE(Has(page, "set retention.ms=5") && !Has(page, "created topic")) << filter;
+  }
+  const HttpResponse earlier = Ask("/metadata?until=4");
+  EXPECT_TRUE(!Has(earlier, "set retention.ms=5") && Has(earlier, "created topic"));
+  EXPECT_EQ(Ask("/metadata?type=confg").status, 400);
+  EXPECT_EQ(Ask("/metadata?since=whenever").status, 400);
+}
+
 TEST_F(WebConsoleTest, AStateIsShownAsItWas) {
   Add({IsrRecord(kOrders, 0, {2}, 2)}, {});
-  EXPECT_TRUE(Has(Ask("/metadata/state?path=orders/0&at=4"), "before record 4"));
+  EXPECT_TRUE(Has(Ask("/metadata/state?path=orders/0&at=4"), "before offset 4"));
   EXPECT_EQ(Ask("/metadata/state?path=orders/0&at=2").status, 404);
   EXPECT_EQ(Ask("/metadata/state?at=whenever").status, 400);
   EXPECT_EQ(Ask("/metadata/state?at=99").status, 400);

@@ -127,7 +127,8 @@ def test_console_forms_need_a_login_the_acl_and_a_preview(fixture):
     check(do(cluster, "consume", "orders", "--from-beginning", "-e") == "once\n", "not once")
     blamed = do(cluster, "metadata", "blame", "configs/orders")
     check("99000000" in blamed and "User:alice" in blamed, blamed)
-    check(re.search("<b>admin</b> <a [^>]*>created", ask(port, "/metadata")[1]), "no sentence")
+    check(re.search(">User:admin</span><td><div><a [^>]*>created ACL", ask(port, "/metadata")[1]),
+          "no sentence")
 
 
 def test_console_previews_reject_bad_input_and_partition_as_producers_do(fixture):

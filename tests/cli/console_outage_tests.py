@@ -24,7 +24,7 @@ PAGES = {
     "/groups/c": MISSING,
     "/map": "Broker 3 <[^>]*>down",
     "/clients": MISSING,
-    "/metadata": "brokers/3</a>: fenced no -&gt; yes",
+    "/metadata": "fenced <a [^>]*>broker 3</a>",
     "/metadata/diff": "brokers/3</a>: created: fenced yes",
     "/metadata/state?path=brokers": "brokers/3</a><td>yes",
     "/metadata/blame/topics/orders": "leader 3 -&gt; none",

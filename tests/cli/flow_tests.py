@@ -1,5 +1,6 @@
 """What flows, who is behind, and what happened when it stopped: console, top, why, metrics."""
 import html
+import json
 import os
 import pty
 import re
@@ -206,7 +207,8 @@ def test_a_comparison_begins_with_what_people_changed(fixture):
     node = fixture.node().start()
     server = ("--bootstrap-server", node.address)
     quorate("topic", "create", "orders", "-p", "9", *server)
-    begin = len(quorate("metadata", "log", "-o", "jsonl", *server)[1].splitlines()) + 1
+    last = quorate("metadata", "log", "-o", "jsonl", *server)[1].splitlines()[-1]
+    begin = json.loads(last)["index"] + 1
     node.kill()
     node.start()
     eventually(lambda: quorate("why", *server)[0] == 0, "something is wrong")

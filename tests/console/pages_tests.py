@@ -224,11 +224,11 @@ def test_the_slider_shows_the_past(person: Person) -> None:
     slider = page.get_by_role("slider")
     slider.focus()
     page.keyboard.press("Home")
-    expect(page.locator("#state")).to_contain_text("before record 0")
+    expect(page.locator("#state")).to_contain_text("before offset 0")
     expect(page.locator("#state")).not_to_contain_text("orders")
     expect(page).to_have_url(re.compile(r"at=0"))
     page.reload()
-    expect(page.locator("#state")).to_contain_text("before record 0")
+    expect(page.locator("#state")).to_contain_text("before offset 0")
 
 
 def test_who_made_a_topic(person: Person) -> None:
@@ -237,7 +237,7 @@ def test_who_made_a_topic(person: Person) -> None:
     page.get_by_role("button", name="Show").click()
     expect(page.get_by_role("row", name="CreateTopics")).to_contain_text("orders")
     page.get_by_role("link", name="orders", exact=True).first.click()
-    expect(page.get_by_role("heading", name="What shaped orders")).to_be_visible()
+    expect(page.get_by_role("heading", name="History of orders")).to_be_visible()
     expect(page.get_by_text("CreateTopics")).to_be_visible()
 
 
@@ -247,8 +247,8 @@ def test_without_script(person: Person) -> None:
     assert browser
     page = browser.new_page(java_script_enabled=False)
     page.goto(person.url + "/metadata/state")
-    page.get_by_label("Of what").fill("orders/0")
-    page.get_by_label("Before record").fill("now")
+    page.get_by_label("Path").fill("orders/0")
+    page.get_by_label("Before offset").fill("now")
     page.get_by_role("button", name="Show").click()
     expect(page.locator("#state")).to_contain_text("orders/0")
     expect(page.get_by_role("slider")).to_be_hidden()
