@@ -26,7 +26,7 @@ PAGES = {
     "/brokers": "Broker 3</a><td><[^>]*>down",
     "/brokers/3": MISSING,
     "/clients": MISSING,
-    "/metadata": "brokers/3</a>: fenced no -&gt; yes",
+    "/metadata": "fenced <a [^>]*>broker 3</a>",
     "/metadata/diff": "brokers/3</a>: created: fenced yes",
     "/metadata/state?path=brokers": "brokers/3</a><td>yes",
     "/metadata/blame/topics/orders": "leader 3 -&gt; none",
