@@ -106,11 +106,11 @@ class Page {
     const std::string advice = finding.value("advice", "");
     const std::optional<size_t> step = StepBeside(finding);
     std::string text = finding.value("text", "");
-    if (step) text = std::string(absl::StripSuffix(text, ", after: " + finding.value("beside", "")));
-    absl::StrAppendFormat(&page_, "<div class=\"card%s\"><p>%s%s</p>",
-                          accepted.empty() && number > 0 ? "" : " ok",
-                          number > 0 ? absl::StrFormat("<b>Finding %d.</b> ", number) : "",
-                          Escaped(text));
+    if (step)
+      text = std::string(absl::StripSuffix(text, ", after: " + finding.value("beside", "")));
+    absl::StrAppendFormat(
+        &page_, "<div class=\"card%s\"><p>%s%s</p>", accepted.empty() && number > 0 ? "" : " ok",
+        number > 0 ? absl::StrFormat("<b>Finding %d.</b> ", number) : "", Escaped(text));
     if (step) {
       absl::StrAppendFormat(&page_, "<p class=\"dim\">After fault %d: %s</p>", *step + 1,
                             Escaped(faults()[*step].value("title", "")));

@@ -295,8 +295,8 @@ void CompareProgress(const WatchedGroup& group, WhyFindings* findings,
   }
   for (auto& [problem, finding] : stalls) findings->push_back(std::move(finding));
   const auto per_second = [&group](int64_t records) { return records * 1000 / group.span; };
-  const std::string state =
-      absl::StrFormat("%s: %s, %s", after.id, after.state, Counted(std::ssize(after.members), "member"));
+  const std::string state = absl::StrFormat("%s: %s, %s", after.id, after.state,
+                                            Counted(std::ssize(after.members), "member"));
   words->push_back(after.positions.empty()
                        ? state + ", and nothing committed"
                        : absl::StrFormat("%s, %s; reads %d records/s, %d/s are written", state,

@@ -189,8 +189,8 @@ std::vector<std::string> InWords(const TopicStakes& stakes, WallMillis now) {
     const std::string members = reader.members == 0
                                     ? "no members"
                                     : Counted(static_cast<int64_t>(reader.members), "member");
-    lines.push_back(
-        absl::StrFormat("consumed by group %s: %s, lag %s%d", group, members, bound, reader.behind));
+    lines.push_back(absl::StrFormat("consumed by group %s: %s, lag %s%d", group, members, bound,
+                                    reader.behind));
   }
   if (stakes.readers.empty() && stakes.all_groups_asked) lines.push_back("consumed by no group");
   if (!stakes.all_groups_asked) lines.push_back("some groups could not be checked");

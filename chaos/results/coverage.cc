@@ -9,7 +9,8 @@ namespace quorate::chaos {
 
 std::vector<std::string> Coverage::Lines() const {
   std::vector<std::string> lines;
-  if (!checked.empty()) lines.push_back("checked for violations of: " + absl::StrJoin(checked, "; "));
+  if (!checked.empty())
+    lines.push_back("checked for violations of: " + absl::StrJoin(checked, "; "));
   for (const std::string& property : not_checked) lines.push_back("not checked: " + property);
   return lines;
 }

@@ -23,7 +23,8 @@ struct StepReport {
 
 // Returns `verdict` (verdict_json.h) with the steps that happened as `steps`, their number as
 // `steps_happened`, and the others under `not_checked`. With neither a finding nor a failure that
-// happened, it also gets `not_judged`; likewise with a `shortfall` of inputs (service/input_pace.h).
+// happened, it also gets `not_judged`; likewise with a `shortfall` of inputs
+// (service/input_pace.h).
 std::string WithPlanCoverage(const std::string& verdict, const std::vector<StepReport>& steps,
                              const std::string& shortfall = "");
 

@@ -45,9 +45,9 @@ TEST(PlanCoverageTest, TheReportListsEachStepOnceByItsTitleAndNamesItInAFinding)
                        {{"add fetch", "", {"fetch -> close"}, true, "Fetches fail", 25'000},
                         {"program kill-after end-txn", "", {}, true, "A <kill>", 20'000}}),
       "billing");
-  for (const char* part : {"2 faults injected", "<td>1</td><td>0:14</td><td>Fetches fail</td>",
-                           "<td>2</td><td>0:12</td><td>A &lt;kill&gt;</td>",
-                           "After fault 2: A &lt;kill&gt;"})
+  for (const char* part :
+       {"2 faults injected", "<td>1</td><td>0:14</td><td>Fetches fail</td>",
+        "<td>2</td><td>0:12</td><td>A &lt;kill&gt;</td>", "After fault 2: A &lt;kill&gt;"})
     EXPECT_NE(page.find(part), std::string::npos) << part << " is not in " << page;
   EXPECT_EQ(page.find("<td>3</td>"), std::string::npos);
   EXPECT_EQ(page.find("silence after"), std::string::npos);

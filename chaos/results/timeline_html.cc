@@ -9,8 +9,8 @@
 namespace quorate::chaos {
 namespace {
 
-constexpr int kPlotHeight = 100;        // in the chart's own units
-constexpr size_t kMaxMarks = 99;        // of each kind; the tables have them all
+constexpr int kPlotHeight = 100;         // in the chart's own units
+constexpr size_t kMaxMarks = 99;         // of each kind; the tables have them all
 constexpr double kMarkWidthPercent = 7;  // of the chart, on a phone
 constexpr int64_t kMaxTimeTicks = 7;
 

@@ -106,7 +106,12 @@ class ChaosProgram::Output {
 
  private:
   Output(const int (&said)[2], const int (&stop)[2], const std::string& prefix, bool is_shown)
-      : said_(said[0]), to_say_(said[1]), stopped_(stop[0]), stop_(stop[1]), is_shown_(is_shown), lines_(prefix) {
+      : said_(said[0]),
+        to_say_(said[1]),
+        stopped_(stop[0]),
+        stop_(stop[1]),
+        is_shown_(is_shown),
+        lines_(prefix) {
     reader_ = std::make_unique<PosixBlockingPool>(1, "chaos-output");
     reader_->Run([this] { PassOn(); });
   }

@@ -165,8 +165,8 @@ absl::StatusOr<std::string> ChaosSeries::AddRule(const PlanStep& step) {
     const std::string one = absl::StrReplaceAll(rule, {{"{client}", chaos::PatternFor(id)}});
     Q_RETURN_IF_ERROR(add(one));
   }
-  return absl::StrFormat("%s, for %s",
-                         absl::StrReplaceAll(rule, {{" client={client}", ""}}), Counted(std::ssize(ids), "client"));
+  return absl::StrFormat("%s, for %s", absl::StrReplaceAll(rule, {{" client={client}", ""}}),
+                         Counted(std::ssize(ids), "client"));
 }
 
 absl::Status ChaosSeries::Tell(const std::string& what) {

@@ -84,7 +84,8 @@ TEST_F(ChaosSeriesTest, LeavesOutWhatCannotHappenAndGoesOn) {
                             "program pause 1s", "do move-leader orders/0", "do kill 2"});
   ASSERT_TRUE(went_on.ok()) << went_on.status();
   ASSERT_EQ(said.size(), 6u);
-  for (size_t i = 0; i < 5; ++i) EXPECT_TRUE(absl::StrContains(said[i], "skipped, because ")) << said[i];
+  for (size_t i = 0; i < 5; ++i)
+    EXPECT_TRUE(absl::StrContains(said[i], "skipped, because ")) << said[i];
   EXPECT_EQ(Told(), (Lines{"POST /v1/nodes/2/kill", "DELETE /v1/rules"}));
 }
 

@@ -19,7 +19,7 @@ namespace quorate {
 // See the top of this file.
 class OutputLines {
  public:
-  static constexpr size_t kMaxLineBytes = 4000;  // A longer line is wrapped.
+  static constexpr size_t kMaxLineBytes = 4000;   // A longer line is wrapped.
   static constexpr size_t kMaxRemembered = 1000;  // Later lines are shown every time.
 
   explicit OutputLines(std::string prefix) : prefix_(std::move(prefix)) {}

@@ -111,8 +111,9 @@ std::string Summary(const Sweep& sweep) {
 std::vector<std::string> Untried(const Sweep& sweep) {
   std::vector<std::string> lines = sweep.coverage.Lines();
   if (sweep.unsteady > 0) {
-    lines.push_back(absl::StrFormat("not tried: %s that occurred in only one of the two fault-free runs",
-                                    Counted(sweep.unsteady, "injection point")));
+    lines.push_back(
+        absl::StrFormat("not tried: %s that occurred in only one of the two fault-free runs",
+                        Counted(sweep.unsteady, "injection point")));
   }
   if (sweep.alike > 0) {
     lines.push_back(absl::StrFormat("not tried: %s like those before them",

@@ -117,9 +117,9 @@ TEST_F(OutcomesTest, WhatDidNotComeOrWasNotTriedHasNotSurvived) {
   busy.not_judged = "too busy";
   for (const TryResult& result : {TryResult(), TryResult(), busy, busy}) Ends(result);
   EXPECT_EQ(Boast(sweep), "has no finding in 0 of 2 failures; 1 more not tried");
-  EXPECT_TRUE(
-      Has(Text(),
-          "INCONCLUSIVE: 1 injection point, 2 faults tried in 1 min 48 s: 0 survived, 1 not reached, 1 not judged; 1 left out"));
+  EXPECT_TRUE(Has(Text(),
+                  "INCONCLUSIVE: 1 injection point, 2 faults tried in 1 min 48 s: 0 survived, 1 "
+                  "not reached, 1 not judged; 1 left out"));
   EXPECT_TRUE(Has(Text(), "left out: commit orders:17, refuse"));
   EXPECT_FALSE(Has(Text(), "README"));
   EXPECT_TRUE(Has(SweepJunit(sweep), "tests=\"3\" failures=\"0\" errors=\"1\" skipped=\"2\""));

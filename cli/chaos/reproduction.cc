@@ -76,8 +76,8 @@ Reproduction FindReproduction(const RunOptions& options, const std::vector<chaos
   found.is_minimal = shrunk.is_minimal;
   found.summary = found.steps.empty()
                       ? "The first finding also occurs without any fault"
-                      : absl::StrFormat("The first finding is reproduced by %d of %s", found.steps.size(),
-                                        Counted(std::ssize(plan), "fault"));
+                      : absl::StrFormat("The first finding is reproduced by %d of %s",
+                                        found.steps.size(), Counted(std::ssize(plan), "fault"));
   if (!ended.empty()) found.summary += " (fewer may suffice: " + ended + ")";
   if (!found.steps.empty())
     found.command =

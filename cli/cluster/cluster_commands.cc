@@ -121,7 +121,8 @@ std::string StateOf(const ClusterView& view, int32_t broker, bool fenced) {
 
 void PrintAsTable(const ClusterView& view, ClusterHealth health) {
   PrintLine(absl::StrFormat("Cluster %s: %s, %s", view.cluster.cluster_id,
-                            Counted(health.topics, "topic"), Counted(health.partitions, "partition")));
+                            Counted(health.topics, "topic"),
+                            Counted(health.partitions, "partition")));
   PrintLine(absl::StrFormat(
       "Partitions without leader: %d, under-replicated: %d%s", health.leaderless,
       health.under_replicated,

@@ -129,9 +129,7 @@ absl::Status CheckKeys(const ConfigOwner& owner, const std::vector<ConfigEdit>& 
     // Brokers say why one that they have cannot change.
     if (!of_topic && (NodeSettings().Find(change.key) != nullptr || IsListenerTlsKey(change.key)))
       continue;
-    return NotThere(
-        of_topic ? "topic config" : "dynamic broker config",
-        change.key, names);
+    return NotThere(of_topic ? "topic config" : "dynamic broker config", change.key, names);
   }
   return absl::OkStatus();
 }

@@ -231,8 +231,8 @@ absl::Status Demo::ConsumeAll() {
   Q_RETURN_IF_ERROR(ConsumeUntil(*check_, total / 2));
   const int64_t first = check_->records();
   Q_RETURN_IF_ERROR(ConsumeUntil(*check_, total));
-  SayDemoStep(absl::StrFormat("  group %s read %d records, restarted, and read %d more", kGroup, first,
-                              check_->records() - first));
+  SayDemoStep(absl::StrFormat("  group %s read %d records, restarted, and read %d more", kGroup,
+                              first, check_->records() - first));
   if (!check_->ok()) {
     failures_.push_back(absl::StrFormat("%d lost, %d duplicated, %d out of order, %d corrupted",
                                         check_->lost(), check_->duplicates(), check_->misordered(),

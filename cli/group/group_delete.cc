@@ -50,9 +50,9 @@ int PreviewGroupDeletion(BrokerClients& clients, const std::vector<std::string>&
           what, ExplainGroupError(clients, group, kafka::KafkaStatus(KafkaError::kNonEmptyGroup)));
     }
     if (options.client.json()) continue;
-    PrintLine(Printable(absl::StrFormat("Would delete group %s, with its offsets of %s; its lag is %s",
-                                        group, Counted(std::ssize(view->positions), "partition"),
-                                        Counted(view->lag(), "record"))));
+    PrintLine(Printable(absl::StrFormat(
+        "Would delete group %s, with its offsets of %s; its lag is %s", group,
+        Counted(std::ssize(view->positions), "partition"), Counted(view->lag(), "record"))));
   }
   if (options.client.json()) PrintJson(out);
   return kExitDone;

@@ -96,9 +96,9 @@ absl::Status Commit(BrokerClients& clients, Plans* plans) {
     if (status.ok()) return false;
     const bool has_members = kafka::ErrorFor(status) == kafka::KafkaError::kUnknownMemberId ||
                              kafka::ErrorFor(status) == kafka::KafkaError::kNonEmptyGroup;
-    failed.push_back(
-        absl::StrFormat("group '%s': %s", group,
-                        has_members ? "a consumer has joined it meanwhile" : std::string(status.message())));
+    failed.push_back(absl::StrFormat(
+        "group '%s': %s", group,
+        has_members ? "a consumer has joined it meanwhile" : std::string(status.message())));
     first.Update(absl::Status(status.code(), failed.back()));
     return true;
   });

@@ -84,8 +84,8 @@ class Inspection {
     const bool changes = options_.repairs && !options_.dry_run && sums_.curable > 0;
     if (changes) {
       const absl::Status repaired =
-          sums_.lost == 0 ||
-                  Confirmed(options_.yes, "Discard the records of " + Counted(sums_.lost, "offset") + "?")
+          sums_.lost == 0 || Confirmed(options_.yes, "Discard the records of " +
+                                                         Counted(sums_.lost, "offset") + "?")
               ? Repair()
               : absl::FailedPreconditionError("records would be discarded; --yes confirms");
       if (!repaired.ok()) return ReportError(what, repaired);
@@ -270,7 +270,8 @@ class Inspection {
           PrintLine(absl::StrFormat("    lost    offsets %d to %d", finding.lost->begin.value(),
                                     finding.lost->end.value() - 1));
         }
-        if (options_.repairs) PrintLine(absl::StrFormat("    repair  %s", CureTextForPeople(finding)));
+        if (options_.repairs)
+          PrintLine(absl::StrFormat("    repair  %s", CureTextForPeople(finding)));
       }
       for (const std::string& note : report.notes) PrintLine("  note: " + Printable(note));
     }

@@ -132,9 +132,9 @@ int Create(const TopicOptions& options) {
     } else if (topic.num_partitions < 0) {  // the user may not describe it
       PrintLine((options.dry_run ? "Would create topic " : "Created topic ") + topic.name);
     } else {
-      PrintLine(absl::StrFormat("%s topic %s: %s, replication factor %d",
-                                options.dry_run ? "Would create" : "Created", topic.name,
-                                Counted(topic.num_partitions, "partition"), topic.replication_factor));
+      PrintLine(absl::StrFormat(
+          "%s topic %s: %s, replication factor %d", options.dry_run ? "Would create" : "Created",
+          topic.name, Counted(topic.num_partitions, "partition"), topic.replication_factor));
     }
     return +kExitDone;
   });

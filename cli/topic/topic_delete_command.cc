@@ -259,7 +259,8 @@ absl::Status RestoreDisplaced(BrokerChannel& client, const std::vector<Displaced
                           Suggest(options, Suggestion("topic restore {topic}", topic.name_now))));
     }
     if (!options.json())
-      PrintLine(absl::StrFormat("The records that were written since the deletion are in topic %s", topic.name_now));
+      PrintLine(absl::StrFormat("The records that were written since the deletion are in topic %s",
+                                topic.name_now));
   }
   return absl::OkStatus();
 }

@@ -106,9 +106,9 @@ void PrintDescription(const TopicDescription& topic, const std::vector<Described
   for (const auto& p : topic.partitions) {
     const ListedMoves::Move move = moves.Of(topic.name.value_or(""), p.partition_index);
     if (!move.adding.empty() || !move.removing.empty()) {
-      moving.push_back(absl::StrFormat("Partition %d is being reassigned: adding replicas %s, removing replicas %s",
-                                       p.partition_index, JoinIds(move.adding),
-                                       JoinIds(move.removing)));
+      moving.push_back(absl::StrFormat(
+          "Partition %d is being reassigned: adding replicas %s, removing replicas %s",
+          p.partition_index, JoinIds(move.adding), JoinIds(move.removing)));
     }
     rows.push_back({std::to_string(p.partition_index),
                     p.leader_id < 0 ? "none" : std::to_string(p.leader_id),

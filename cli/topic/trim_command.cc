@@ -112,10 +112,10 @@ absl::StatusOr<std::map<int32_t, TrimPreview>> TrimPreviewsOf(
       return absl::UnavailableError(absl::StrFormat("partition %d has no leader", name.second));
     }
     if (before > position.end) {
-      return kafka::KafkaStatus(
-          KafkaError::kOffsetOutOfRange,
-          absl::StrFormat("partition %d: that offset is beyond its end offset, %d; select other partitions with -p",
-                          name.second, position.end));
+      return kafka::KafkaStatus(KafkaError::kOffsetOutOfRange,
+                                absl::StrFormat("partition %d: that offset is beyond its end "
+                                                "offset, %d; select other partitions with -p",
+                                                name.second, position.end));
     }
     const int64_t wanted = before == kLatest ? position.end : before;
     previews[name.second] = {position.begin, std::max(wanted, position.begin), {}};

@@ -82,9 +82,8 @@ void PrintTransactions(const std::vector<DescribedTransaction>& states,
          std::to_string(state.producer_id), std::to_string(state.producer_epoch),
          TransactionPartitionsText(state)});
   }
-  PrintTable(
-      {"TRANSACTIONAL-ID", "STATE", "AGE", "TIMEOUT", "PRODUCER", "EPOCH", "PARTITIONS"},
-      rows);
+  PrintTable({"TRANSACTIONAL-ID", "STATE", "AGE", "TIMEOUT", "PRODUCER", "EPOCH", "PARTITIONS"},
+             rows);
 }
 
 int ListTransactions(const TransactionOptions& options) {

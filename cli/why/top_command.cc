@@ -135,9 +135,9 @@ absl::StatusOr<Sight> Look(const TopOptions& options) {
 }
 
 std::string HeadOf(const TopOptions& options, const Sight& now) {
-  const std::string head = absl::StrFormat(
-      "%s  %s, %s: ", TimeText(PosixClock().WallNow()).substr(0, 19) + "Z",
-      Counted(now.brokers, "broker"), Counted(now.partitions, "partition"));
+  const std::string head =
+      absl::StrFormat("%s  %s, %s: ", TimeText(PosixClock().WallNow()).substr(0, 19) + "Z",
+                      Counted(now.brokers, "broker"), Counted(now.partitions, "partition"));
   if (now.leaderless + now.under_replicated == 0) return head + "all replicas in sync";
   return head +
          Coloured(now.leaderless > 0 ? Colour::kRed : Colour::kYellow,

@@ -192,9 +192,8 @@ std::string TopView::GroupsText(size_t rows, size_t width) {
                          now_.groups_left_out == 0 ? ""
                                                    : absl::StrFormat("; %d more were not checked",
                                                                      now_.groups_left_out)) +
-         TableOf(
-             fit({"GROUP", "LAG", "TREND", "READS/S", "MEMBERS", "STATE", "TOPICS", "LAG"}),
-             std::move(lines), idle, rows, width);
+         TableOf(fit({"GROUP", "LAG", "TREND", "READS/S", "MEMBERS", "STATE", "TOPICS", "LAG"}),
+                 std::move(lines), idle, rows, width);
 }
 
 std::string TopView::Text(size_t rows, size_t width) {

@@ -69,9 +69,9 @@ void PrintMoves(const json& moves, const ClientOptions& client) {
 
 void PrintWaysToFreeSpace(int64_t deleted, const ClientOptions& client) {
   if (deleted > 0) {
-    PrintLine(
-        absl::StrFormat("Deleted topics use another %s, which is freed first when space runs low: %s",
-                        SizeText(deleted), Suggest(client, Suggestion("topic list --deleted"))));
+    PrintLine(absl::StrFormat(
+        "Deleted topics use another %s, which is freed first when space runs low: %s",
+        SizeText(deleted), Suggest(client, Suggestion("topic list --deleted"))));
   }
   PrintLine("To free space: " + Suggest(client,
                                         Suggestion("topic alter TOPIC -c retention.ms=86400000"),

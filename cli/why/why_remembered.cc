@@ -29,8 +29,8 @@ std::vector<pb::NodeEvent> LastDay(const std::string& directory, std::string_vie
 
 std::string Sentence(const WhyFinding& finding) {
   const std::string because = BecauseText(finding);
-  return absl::StrFormat("recorded by this node, since %s: %s%s", TimeText(finding.since), WhatText(finding),
-                         because.empty() ? "" : " (" + because + ")");
+  return absl::StrFormat("recorded by this node, since %s: %s%s", TimeText(finding.since),
+                         WhatText(finding), because.empty() ? "" : " (" + because + ")");
 }
 
 }  // namespace

@@ -29,7 +29,7 @@ struct ClusterFlow {
   // In the order of pb::Flow::Curves; NaN: not known. None if nobody has any.
   std::vector<std::vector<float>> curves;
   std::map<int32_t, std::vector<std::vector<float>>> curves_by_broker;  // the parts of that sum
-  WallMillis first_ms = 0;  // of their first values
+  WallMillis first_ms = 0;                                              // of their first values
   WallMillis step_ms = 0;
   bool has_no_curve = false;         // some broker keeps only those of busier ones
   std::vector<std::string> missing;  // brokers that did not tell, and why

@@ -34,7 +34,8 @@ SampledByBroker SampledIn(const BrokersAnswers& totals, size_t slots) {
 }
 
 bool HasAnySample(const SampledByBroker& all, size_t slot) {
-  return std::ranges::any_of(all, [slot](const auto& one) { return one.second.any.contains(slot); });
+  return std::ranges::any_of(all,
+                             [slot](const auto& one) { return one.second.any.contains(slot); });
 }
 
 // Whether a process that would have copied the broker's sample of `slot` still responds. Only then

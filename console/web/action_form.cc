@@ -76,10 +76,12 @@ HttpResponse FormPage(const FormAction& action, const FormAction::Input& in,
   } else {
     page.body << "<h1>" << action.title << "</h1>";
   }
-  page.body << SubmitNotice(action, in) << "<div class=\"pair\"><form id=\"action\" method=\"post\" action=\""
+  page.body << SubmitNotice(action, in)
+            << "<div class=\"pair\"><form id=\"action\" method=\"post\" action=\""
             << UrlOf({"do", action.name}, {{"topic", has_topic ? in.topic : ""}}) << "#preview\">"
-            << action.fields(in)
-            << "<p><button" << std::string_view(MayPreview(action, in) ? "" : " disabled") << ">Preview</button></p></form><div id=\"preview\"><h2>Preview</h2>";
+            << action.fields(in) << "<p><button"
+            << std::string_view(MayPreview(action, in) ? "" : " disabled")
+            << ">Preview</button></p></form><div id=\"preview\"><h2>Preview</h2>";
   if (preview.ok()) {
     page.body << *preview;
   } else {

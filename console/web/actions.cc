@@ -119,10 +119,9 @@ Html OfferToSetBack(const WebEnv& env, const GroupView& group) {
              env, Suggestion("group reset {group} --all-topics --by-duration 1h", group.id).text());
   if (!group.members.empty() || !MayPress(env, AclOperation::kRead, ResourceType::kGroup, group.id))
     return out;
-  return out << Button(
-             UrlOf({"do", "reset"}, {{"group", group.id}}), "Reset offsets",
-             Html() << "<label>Minutes before now<input type=\"number\" name=\"minutes\" "
-                       "min=\"1\" value=\"60\" required></label>");
+  return out << Button(UrlOf({"do", "reset"}, {{"group", group.id}}), "Reset offsets",
+                       Html() << "<label>Minutes before now<input type=\"number\" name=\"minutes\" "
+                                 "min=\"1\" value=\"60\" required></label>");
 }
 
 Html OfferToProduce(const WebEnv& env, const std::string& topic, const ShownMessage& message) {
@@ -271,8 +270,8 @@ void Actions::Write(const MessageQuestion& place, const ShownMessage& message,
                                        {"from", std::to_string(*offset)},
                                        {"one", "1"}});
         reply(OutcomePage("topics", absl::OkStatus(),
-                          Html() << "<p>The message was produced again, at <a href=\"" << url << "\">offset "
-                                 << *offset << "</a>.</p>"));
+                          Html() << "<p>The message was produced again, at <a href=\"" << url
+                                 << "\">offset " << *offset << "</a>.</p>"));
       });
 }
 
@@ -282,7 +281,8 @@ void Actions::SetBack(const WebRequest& request, HttpServer::Reply reply) {
   if (!allowed.ok()) return reply(OutcomePage("groups", allowed));
   const int64_t minutes = request.Number("minutes").value_or(0);
   if (minutes < 1 || minutes > kMostMinutes) {
-    return reply(OutcomePage("groups", absl::InvalidArgumentError("Enter the minutes as a number, such as 60.")));
+    return reply(OutcomePage(
+        "groups", absl::InvalidArgumentError("Enter the minutes as a number, such as 60.")));
   }
   const WallMillis to = std::max<WallMillis>(env_->loop->clock().WallNow() - minutes * 60'000, 0);
   env_->brokers->Run(

@@ -64,10 +64,11 @@ TEST_F(LoginTest, ASuperUserSeesEverything) {
 TEST_F(LoginTest, AUserWithoutRightsLearnsNotEvenWhatExists) {
   LogIn("alice:pencil");
   EXPECT_TRUE(Has(Ask("/topics?filter=s"), "0 topics of 0"));
-  for (const char* page : {"/", "/topics/orders", "/topics/none", "//topics//orders/messages",
-                           "/%74opics/orders", "/groups/g", "/groups/?name=g", "/metadata",
-                           "/metadata/state", "/metadata/blame/topics/orders", "/users", "/acls",
-                           "/reassignments", "/brokers", "/brokers/1", "/brokers/9", "/topics/orders/configs", "/topics/none/produce"}) {
+  for (const char* page :
+       {"/", "/topics/orders", "/topics/none", "//topics//orders/messages", "/%74opics/orders",
+        "/groups/g", "/groups/?name=g", "/metadata", "/metadata/state",
+        "/metadata/blame/topics/orders", "/users", "/acls", "/reassignments", "/brokers",
+        "/brokers/1", "/brokers/9", "/topics/orders/configs", "/topics/none/produce"}) {
     EXPECT_EQ(Ask(page).status, 403) << page;
   }
   EXPECT_TRUE(Has(Ask("/topics/orders"), "quorate acl add alice describe --topic orders"));

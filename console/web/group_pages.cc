@@ -113,7 +113,8 @@ Html PositionsOf(const GroupView& group, int64_t page) {
         << "<td class=\"n\">"
         << (position.committed < 0 ? std::string("none") : Grouped(position.committed))
         << "<td class=\"n\">" << (position.end < 0 ? std::string("?") : Grouped(position.end))
-        << "<td>" << (reader == readers.end() ? std::string("unassigned") : reader->second) << "</tr>";
+        << "<td>" << (reader == readers.end() ? std::string("unassigned") : reader->second)
+        << "</tr>";
   }
   return out << "</tbody></table></div>"
              << Pager(page, GroupPages::kPageSize, size, [&group](int64_t number) {
@@ -198,8 +199,8 @@ HttpResponse ComposeList(const WebEnv& env, const WebRequest& request, const Gro
   return Framed(out);
 }
 
-HttpResponse ComposeGroup(const WebEnv& env, const GroupView& group, int64_t page,
-                          SeenFlow flow, const Gaps& gaps, const WhyFindings& findings) {
+HttpResponse ComposeGroup(const WebEnv& env, const GroupView& group, int64_t page, SeenFlow flow,
+                          const Gaps& gaps, const WhyFindings& findings) {
   // Several brokers each measure a part of a share group's lag.
   if (group.is_share()) flow.missing_samples.OmitFrom(&flow);
   std::set<const TopicImage*> topics;

@@ -115,7 +115,8 @@ Html MessageRow(const ShownMessage& message, const MessageRowOptions& options) {
       << ValueText(json != nullptr ? *json : *message.value, options.form, options.room, &cut)
       << "</pre>";
   if (cut) {
-    out << "<p class=\"dim\">Only the start of its " << Grouped(std::ssize(*message.value)) << " bytes is shown";
+    out << "<p class=\"dim\">Only the start of its " << Grouped(std::ssize(*message.value))
+        << " bytes is shown";
     if (!options.is_alone) out << ": <a href=\"" << options.url << "\">show more</a>";
     out << "</p>";
   }

@@ -207,8 +207,8 @@ Html ResultOf(const WebEnv& env, const Wish& wish, const MessageAnswer& answer) 
       << " to " << Grouped(answer.log_end.value() - 1) << ". ";
   if (IsLatestFirst(wish)) out << "The newest message comes first.";
   if (wish.searches()) {
-    out << "Searched partition " << *wish.partition << ", offsets " << Grouped(begin)
-        << " to " << Grouped(next - 1) << ".";
+    out << "Searched partition " << *wish.partition << ", offsets " << Grouped(begin) << " to "
+        << Grouped(next - 1) << ".";
   }
   out << "</p>";
   const auto& messages = stretch.messages();

@@ -209,7 +209,8 @@ Html FurthestBehind(const WebEnv& env, const SeenFlow& flow) {
   std::ranges::stable_sort(groups, std::greater(), &pb::Flow::Group::lag);
   groups.resize(std::min(groups.size(), kMostNamed));
   Html out;
-  out << "<h2>Groups with the most lag <a href=\"/groups\">all groups</a></h2>" << OpenTable("Groups")
+  out << "<h2>Groups with the most lag <a href=\"/groups\">all groups</a></h2>"
+      << OpenTable("Groups")
       << "<thead><tr><th>Group<th class=\"n\">Lag<th>Trend</tr></thead><tbody>";
   for (const pb::Flow::Group* const group : groups) {
     out << "<tr><td class=\"name\"><a href=\"" << GroupUrl(group->id()) << "\">" << group->id()
@@ -223,7 +224,11 @@ Html FlowCharts(const WebEnv& env, const SeenFlow& flow) {
       flow, {{{"Records a second", "records/s", {{"written", kRecordsIn}, {"read", kRecordsOut}}},
               {"Bytes a second", "bytes/s", {{"written", kBytesIn}, {"read", kBytesOut}}, true},
               {"Lag of all groups", "records", {{"lag", kLag}}}},
-             "/", true, {}, {}, /*folds_events=*/false});
+             "/",
+             true,
+             {},
+             {},
+             /*folds_events=*/false});
   for (const std::string& missing : flow.missing) {
     out << "<p class=\"dim\">Missing: the rates of " << missing << "</p>";
   }
@@ -246,8 +251,8 @@ void AddGroupsFallingBehind(const WebEnv& env, const SeenFlow& flow, WhyFindings
   }
 }
 
-// Findings about partitions then name only those of `topic`. One that explains another finding keeps
-// the other partitions too, because they may be the cause. REQUIRES: LinkCauses.
+// Findings about partitions then name only those of `topic`. One that explains another finding
+// keeps the other partitions too, because they may be the cause. REQUIRES: LinkCauses.
 void FocusOn(const TopicImage& topic, WhyFindings* findings) {
   for (size_t i = 0; i < findings->size(); ++i) {
     WhyFinding& finding = (*findings)[i];
@@ -393,7 +398,8 @@ HttpResponse OverviewPage::Compose(const Parts& parts) const {
   if (!findings.empty()) {
     page.body << "<p class=\"dim\"><b>Critical</b>: clients are affected. <b>Warning</b>: they "
                  "will be after one more failure, or in time. <b>Note</b>: it may be intended. "
-                 "<b>Resolved</b>: it is over. A problem that another one explains is shown inside it.</p>";
+                 "<b>Resolved</b>: it is over. A problem that another one explains is shown inside "
+                 "it.</p>";
   }
   if (!known_->left_out.empty()) {
     page.body << "<p class=\"dim\">Since when is not known: " << known_->left_out << "</p>";
@@ -412,8 +418,7 @@ HttpResponse OverviewPage::Compose(const Parts& parts) const {
       << "<h2>Brokers <a href=\"/brokers\">leaders and replicas</a></h2>"
       << BrokerTable(*env_->cluster->image(), asked ? readings.quorum->leader : kNoNode,
                      *parts.nodes, /*counts=*/nullptr)
-      << FlowCharts(*env_, parts.flow)
-      << "<p class=\"dim\">This is node " << env_->node.value()
+      << FlowCharts(*env_, parts.flow) << "<p class=\"dim\">This is node " << env_->node.value()
       << (env_->visitor.has_logged_in() ? ", and you are " + env_->visitor.principal : "")
       << ". For monitoring: <a href=\"/metrics\">metrics</a>, <a href=\"/readyz\">readiness</a>, "
          "<a href=\"/v1/cluster/health_overview\">health</a>.</p>";

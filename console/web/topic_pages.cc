@@ -137,10 +137,9 @@ Html PartitionsOf(const TopicImage& topic, int32_t min_isr, int64_t page,
     const std::string number = std::to_string(i);
     out << "<tr><td class=\"n\">" << i << "<td>" << StateOf(*one, HealthOf(*one, min_isr))
         << OffsetCells(numbers, {topic.name, static_cast<int32_t>(i)}, one->leader)
-        << "<td class=\"n\">"
-        << LeaderHtml(one->leader, links_brokers)
-        << "<td class=\"keep\">" << BrokerListText(one->isr) << "<td class=\"wide\">"
-        << BrokerListText(one->replicas) << "<td class=\"keep\"><a href=\""
+        << "<td class=\"n\">" << LeaderHtml(one->leader, links_brokers) << "<td class=\"keep\">"
+        << BrokerListText(one->isr) << "<td class=\"wide\">" << BrokerListText(one->replicas)
+        << "<td class=\"keep\"><a href=\""
         << UrlOf({"topics", topic.name, "messages"}, {{"partition", number}})
         << "\">messages</a> <a href=\""
         << UrlOf({"metadata", "blame", "topics", topic.name, number}) << "\">history</a></tr>";
@@ -298,11 +297,12 @@ HttpResponse TopicPages::ComposeList(const WebRequest& request, const SeenFlow& 
       if (by == sort) return Html() << title;
       return Html() << "<a href=\"" << url(by, "") << "\">" << title << "</a>";
     };
-    out.body << OpenTable("Topics") << "<thead><tr><th>" << heading("", "Name")
-             << "<th>State<th class=\"n\">" << heading("writes", "Writes/s") << "<th class=\"n\">"
-             << heading("records", "Records") << "<th class=\"n wide\">" << heading("size", "Size")
-             << "<th class=\"n wide\">Partitions &times; replicas<th class=\"wide\">Consumer groups</tr>"
-                "</thead><tbody>";
+    out.body
+        << OpenTable("Topics") << "<thead><tr><th>" << heading("", "Name")
+        << "<th>State<th class=\"n\">" << heading("writes", "Writes/s") << "<th class=\"n\">"
+        << heading("records", "Records") << "<th class=\"n wide\">" << heading("size", "Size")
+        << "<th class=\"n wide\">Partitions &times; replicas<th class=\"wide\">Consumer groups</tr>"
+           "</thead><tbody>";
     const Readers readers = ReadersIn(*env_, flow);
     for (int64_t i = first; i < std::min(first + kPageSize, count); ++i) {
       AddTopicRow(*env_->cluster, rows[static_cast<size_t>(i)], readers, &out.body);

@@ -68,8 +68,8 @@ BrokerDetails ReadBrokerDetails(BrokerClients& clients, int32_t id) {
     if (result.ok()) {
       *into = *std::move(result);
     } else {
-      details.gaps.push_back(absl::StrFormat("%s of broker %d: %s", std::string(what), id,
-                                             result.status().message()));
+      details.gaps.push_back(
+          absl::StrFormat("%s of broker %d: %s", std::string(what), id, result.status().message()));
     }
   };
   take("log directories", DiskLoadsAt(clients.At(id), &details.failed_directories), &details.disks);
@@ -86,9 +86,10 @@ Html BrokerTiles(const MetadataImage& image, const BrokerImage& broker, NodeId c
   if (IsDrained(image, broker.id)) out << "<small>drained: it gets no new replicas</small>";
   out << "</dd></div><div><dt>Leaders</dt><dd>" << Grouped(counts.leaders)
       << "<small>preferred leader of " << Grouped(counts.preferred)
-      << "</small></dd></div><div class=\"" << std::string_view(counts.out_of_sync > 0 ? "soon" : "")
-      << "\"><dt>Replicas</dt><dd>" << Grouped(counts.replicas) << "<small>"
-      << Grouped(counts.out_of_sync) << " out of sync</small></dd></div>";
+      << "</small></dd></div><div class=\""
+      << std::string_view(counts.out_of_sync > 0 ? "soon" : "") << "\"><dt>Replicas</dt><dd>"
+      << Grouped(counts.replicas) << "<small>" << Grouped(counts.out_of_sync)
+      << " out of sync</small></dd></div>";
   if (!broker.rack.empty()) out << "<div><dt>Rack</dt><dd>" << broker.rack << "</dd></div>";
   return out << "</dl>";
 }
@@ -244,13 +245,13 @@ void BrokerPages::ShowList(HttpServer::Reply reply) {
     page.body << "<h1>Brokers</h1>" << BrokerTable(image, controller, condition, &counts);
     reply(Framed(page));
   };
-  env_->condition->Read(guard_.Wrap(
-      [this, show = std::move(show)](const ConditionReader::Results& condition) mutable {
-        env_->reader->Read({}, guard_.Wrap([condition, show = std::move(show)](
-                                               const NodeReadings& readings) mutable {
+  env_->condition->Read(guard_.Wrap([this, show = std::move(show)](
+                                        const ConditionReader::Results& condition) mutable {
+    env_->reader->Read(
+        {}, guard_.Wrap([condition, show = std::move(show)](const NodeReadings& readings) mutable {
           show(ActiveControllerIn(readings), *condition);
         }));
-      }));
+  }));
 }
 
 void BrokerPages::ShowBroker(NodeId id, const WebRequest& request, HttpServer::Reply reply) {

@@ -193,8 +193,8 @@ void SchemaPages::Answer(const WebRequest& request, HttpServer::Reply reply) {
 
 void SchemaPages::ShowSubjects(const WebRequest& request, HttpServer::Reply reply) {
   auto on_subjects = [this, filter = request.Word("filter"), number = request.PageNumber(),
-                      reply = std::move(reply)](
-                         absl::StatusOr<std::vector<std::string>> all) mutable {
+                      reply =
+                          std::move(reply)](absl::StatusOr<std::vector<std::string>> all) mutable {
     if (!all.ok()) return reply(RegistryRefusal(all.status()));
     // An external registry does not know the console user.
     std::erase_if(*all, [&, this](const std::string& subject) {
