@@ -272,6 +272,10 @@ void Partition::StartCut(Offset end, bool fully) {
 
 void Partition::OnCut(const absl::Status& status) {
   NoteRewritten(log()->end_offset());
+  // Log start, end and high watermark move together (scenario A15).
+  if (status.ok() && !env_->bugs.believe_high_watermark_of_diverging_answer) {
+    high_watermark_ = std::clamp(high_watermark_, log()->log_start_offset(), log()->end_offset());
+  }
   if (seat_.retired()) return;
   if (role_ == Role::kOffline) return CheckLog();  // its directory failed meanwhile
   if (seat_.failed_saves() >= kMaxSaveAttempts) return QuarantineWholeLog(status);
@@ -289,10 +293,6 @@ void Partition::OnCut(const absl::Status& status) {
     // part. So it may leave, and come back with an empty log.
     if (damage_.found()) OnStateWhileDamaged();
     return;
-  }
-  // Log start, end and high watermark move together (scenario A15).
-  if (!env_->bugs.believe_high_watermark_of_diverging_answer) {
-    high_watermark_ = std::clamp(high_watermark_, log()->log_start_offset(), log()->end_offset());
   }
   env_->logs->checkpoints().MarkDirty(shared_from_this());
   env_->events->OnHighWatermarkMoved(this);
