@@ -242,7 +242,7 @@ def test_the_slider_shows_the_past(person: Person) -> None:
 
 def test_who_made_a_topic(person: Person) -> None:
     page = person.open("/metadata")
-    page.get_by_label("Topic").fill("orders")
+    page.get_by_role("textbox", name="Topic").fill("orders")
     page.get_by_role("button", name="Show").click()
     expect(page.get_by_role("row", name="CreateTopics")).to_contain_text("orders")
     page.get_by_role("link", name="orders", exact=True).first.click()
