@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include "absl/strings/str_split.h"
@@ -26,6 +27,13 @@ bool MovesReplicaToAnotherDisk(const PartChange& change) {
       return true;
   }
   return false;
+}
+
+// A replica leaves the ELR when it returns to the ISR.
+bool ShrinksElr(const FieldChange& field) {
+  using Brokers = std::vector<int32_t>;
+  return field.now.name == "elr" && field.before &&
+         std::get<Brokers>(field.now.value).size() < std::get<Brokers>(*field.before).size();
 }
 
 // The field is new with a value other than 0, or has changed.
@@ -79,7 +87,7 @@ bool IsBookkeepingPart(const StatePath& path) {
 bool IsIsrOnlyChange(const PartChange& change) {
   return change.kind == PartChange::Kind::kChanged && FindField(change, "isr") != nullptr &&
          std::ranges::all_of(change.fields, [](const FieldChange& field) {
-           return field.now.name == "isr" || field.now.minor;
+           return field.now.name == "isr" || field.now.minor || ShrinksElr(field);
          });
 }
 

@@ -168,6 +168,17 @@ TEST_F(DecisionLogTest, FiltersAndOffsetsSelectWhatALineCounts) {
   EXPECT_EQ(Lines({.selection = {.before = LogIndex(10)}}), LogTexts{});
 }
 
+TEST(BookkeepingTest, AnIsrChangeMayShrinkTheElrButNotExpandIt) {
+  using Brokers = std::vector<int32_t>;
+  const auto change = [](const Brokers& before, const Brokers& after) {
+    return PartChange{StatePath({"topics", "t", "0"}),
+                      PartChange::Kind::kChanged,
+                      {{{"isr", "ISR", before}, after}, {{"elr", "ELR", after}, before}}};
+  };
+  EXPECT_TRUE(IsIsrOnlyChange(change({2}, {})));
+  EXPECT_FALSE(IsIsrOnlyChange(change({}, {2})));
+}
+
 TEST(BookkeepingTest, AReplicasFirstDirectoryIsBookkeepingButAMoveIsNot) {
   const auto change = [](const std::string& before, const std::string& after) {
     return PartChange{StatePath({"topics", "t", "0"}),
