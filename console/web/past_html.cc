@@ -38,7 +38,11 @@ void OpenDecisionRow(LogIndex offset, LogIndex begin, LogIndex end, WallMillis t
 
 // The tooltip has the details of the request.
 Html RequesterHtml(const Cause& cause) {
-  return Html() << "<span title=\"" << WhoAndWhy(cause) << "\">" << RequesterOf(cause) << "</span>";
+  const std::string who = RequesterOf(cause);
+  Html out;
+  out << "<span";
+  if (who.size() <= kMaxUnbrokenValue) out << " class=\"keep\"";
+  return out << " title=\"" << WhoAndWhy(cause) << "\">" << who << "</span>";
 }
 
 // Empty if `quorate metadata undo` cannot revert such a request.
