@@ -144,8 +144,9 @@ bool IsTrimmedOn(SimNode& node, const std::string& directory, std::string_view b
   int32_t index = 0;
   QCHECK(absl::SimpleAtoi(directory.substr(directory.rfind('-') + 1), &index));
   if (!node.started() || !header.ok()) return false;
+  const std::string topic = directory.substr(0, directory.rfind('-'));
   const auto at = node.broker().replicas().Positions(
-      IdIn(node.broker().images().image().get(), {std::string(kShareStateTopic), index}));
+      IdIn(node.broker().images().image().get(), {topic, index}));
   return at && header->base_offset() < at->log_start_offset;
 }
 
@@ -167,8 +168,7 @@ std::string FaultInjector::Corrupt() {
   // still in its segment. The operator removes those.
   const bool is_removed =
       !log.empty() && healed_ &&
-      (IsCompactedTopic(topic) || !is_watched ||
-       (topic == kShareStateTopic && IsTrimmedOn(*wounded_, name, corruption_->batch)));
+      (IsCompactedTopic(topic) || !is_watched || IsTrimmedOn(*wounded_, name, corruption_->batch));
   if (is_removed) {
     targets_.log.FaultEnds(log + " is removed from " + wounded_->host(), {wounded_->id().value()});
     wounded_->Crash(SimNode::End::kProcess);

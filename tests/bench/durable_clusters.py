@@ -10,8 +10,7 @@ import durable_load
 from durable_rows import KAFKA, Row, Side
 
 import bench_common as common
-from harness import wal
-from harness import faults
+from harness import faults, wal
 from harness.cluster import Cluster
 
 _DEADLINE_S = 120

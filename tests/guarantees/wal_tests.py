@@ -91,7 +91,8 @@ def test_one_bad_wal_of_three_loses_nothing(fixture, damage):
     load.check_exactly_once()
 
 
-@pytest.mark.parametrize("damage", [corrupt, truncate, pytest.param(delete, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("damage",
+                         [corrupt, truncate, pytest.param(delete, marks=pytest.mark.slow)])
 def test_a_single_replica_with_a_bad_wal_waits_for_an_operator(fixture, damage):
     """The forced election also shows that only the WAL had the records."""
     power, node = PowerSupply(), fixture.node()
