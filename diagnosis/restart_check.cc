@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_format.h"
+#include "base/printable.h"
 #include "diagnosis/findings.h"
 #include "metadata/partition_health.h"
 
@@ -54,7 +55,8 @@ std::map<NodeId, RestartCheck> CheckRestarts(const MetadataImage& image,
     RestartCheck& check = checks[id];
     check.waits_for = stopped.first;
     if (stopped.for_now.size() > 1) {
-      absl::StrAppendFormat(&check.waits_for, "; so %d more", stopped.for_now.size() - 1);
+      absl::StrAppendFormat(&check.waits_for, "; likewise %s",
+                            Counted(std::ssize(stopped.for_now) - 1, "more partition"));
     }
     if (!stopped.offline.empty()) {
       check.costs.push_back("clients cannot read or write " + SomeOf(stopped.offline));
