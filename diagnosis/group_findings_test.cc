@@ -55,7 +55,7 @@ TEST(StreamsFindingsTest, NamesTheTopicsThatKeepAGroupFromBeingReady) {
   EXPECT_FALSE(NotReadyFinding(group).has_value());
 }
 
-TEST(GroupFindingsTest, RatesShowThatAGroupFallsBehindOnceItsLagExceedsACommitInterval) {
+TEST(GroupRatesTest, RatesShowThatAGroupFallsBehindOnceItsLagExceedsACommitInterval) {
   const std::optional<WhyFinding> behind = FallingBehindAtRates("analytics", 2000, 10, 20);
   ASSERT_TRUE(behind);
   EXPECT_EQ(WhatText(*behind),
