@@ -97,7 +97,8 @@ TEST_F(ChaosSeriesTest, KillsAndPausesTheProgram) {
   ASSERT_GE(told.size(), 2u);
   EXPECT_EQ(told[0], "POST /v1/failures pause the program");
   EXPECT_EQ(told[1], "POST /v1/failures kill the program");
-  EXPECT_TRUE(absl::StrContains(said.back(), "the application was killed by the test")) << said.back();
+  EXPECT_TRUE(absl::StrContains(said.back(), "the application was killed by the test"))
+      << said.back();
 }
 
 TEST_F(ChaosSeriesTest, EndsAtOnceForAPerson) {
