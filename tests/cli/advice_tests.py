@@ -26,7 +26,8 @@ def test_advice_on_cancelling_and_on_a_lost_quorum(fixture):
         {"version": 1, "partitions": [{"topic": "big", "partition": 0, "replicas": [2]}]}))
     tool(f"kafka-reassign-partitions --reassignment-json-file {plan} --execute --throttle 1000",
          node.address)
-    eventually(lambda: "coming 2" in on(node, "topic", "describe", "big"), "it does not move")
+    eventually(lambda: "adding replicas 2" in on(node, "topic", "describe", "big"),
+               "it does not move")
     text = on(node, "rebalance", "--no-wait")
     check("before this command: big/0" in text and "  back  " not in text, text)
     shows(cluster.run("rebalance", "--cancel"), "1 move cancelled. big/0")

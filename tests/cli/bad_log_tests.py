@@ -151,7 +151,8 @@ def test_a_move_off_a_disk_that_fails_is_not_reported_as_done(fixture):
 def test_a_broker_stays_while_the_other_copy_of_a_deleted_topic_has_no_disk(fixture):
     cluster, first, second = with_two_replicas(fixture)
     cluster.run("topic", "delete", "t", "--yes")
-    check("One more" not in cluster.run("topic", "restore", "t", "--dry-run"), "there is one topic")
+    check("Another topic" not in cluster.run("topic", "restore", "t", "--dry-run"),
+          "there is one topic")
     second.stop()
     shutil.rmtree(second.data)
     cluster.prepare(second).start(wait=False)

@@ -38,7 +38,8 @@ COMPLETE = ["/topics/orders/messages?partition=0", "/topics/orders/configs",
 
 
 def kind_of(url):
-    return re.sub(r"^(/topics|/groups|/brokers)/[^/]+|^(/metadata/blame).*", r"\1\2/*", url.split("?")[0])
+    return re.sub(r"^(/topics|/groups|/brokers)/[^/]+|^(/metadata/blame).*", r"\1\2/*",
+                  url.split("?")[0])
 
 
 def test_each_console_page_is_complete_or_names_the_broker_that_is_down(fixture):

@@ -67,7 +67,7 @@ def test_a_slow_drain_is_left_sped_up_or_taken_back(fixture):
     info = cluster.ask("cluster", "info")
     check(info["under_replicated_partitions"] == 0 and info["moving_partitions"] >= 8, info)
     said = cluster.run("topic", "describe", "bulk")
-    check("Replication: 3" in said and "coming 4, leaving 2" in said, said)
+    check("Replication: 3" in said and "adding replicas 4, removing replicas 2" in said, said)
     cluster.run("broker", "undrain", "2")
     eventually(lambda: not cluster.folders(4, "bulk"), "the copies stay")
     after = [one["replicas"] for one in cluster.partitions("bulk")]

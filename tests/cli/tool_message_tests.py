@@ -92,7 +92,8 @@ def test_reassignment_plans_keep_replica_counts_and_name_deleted_topics(fixture)
     for rate in 1000, 2000:
         done = reassign(f"--execute --additional --throttle {rate}", "t,0,2\n")
         check(plans(done) == [[[1]]], done)
-        eventually(lambda: "leaving 1" in on(node, "topic", "describe", "t"), "not in progress")
+        eventually(lambda: "removing replicas 1" in on(node, "topic", "describe", "t"),
+                   "not in progress")
     current, proposed = plans(reassign(
         "--generate --broker-list 1,2", '{"version":1,"topics":[{"topic":"mixed"},{"topic":"t"}]}',
         option="--topics-to-move-json-file"))

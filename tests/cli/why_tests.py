@@ -243,7 +243,7 @@ def test_dry_runs_say_what_is_at_risk(fixture):
                     ("trim", "orders", "--before", "latest")):
         shown = on(node, "topic", *command, "--dry-run")
         check("3 records, the oldest from 2" in shown, shown)
-        check("written to " in shown, shown)
+        check("last write " in shown, shown)
         check("consumed by group billing: no members, lag 2" in shown, shown)
         moved = "to another partition than the older ones" in shown
         check(moved == (command[0] == "alter"), shown)
@@ -331,7 +331,7 @@ def test_top_and_disks_show_what_there_is(fixture):
     produce_lines(node, "orders", ["x" * 1000] * 50)
     leave(node, "orders", "billing", 5)
     seen = on(node, "top", "-n", "1", "--every", "1")
-    check("1 brokers" in seen and "orders" in seen and "billing" in seen and "45" in seen, seen)
+    check("1 broker," in seen and "orders" in seen and "billing" in seen and "45" in seen, seen)
     disks = json.loads(on(node, "why", "disk", "-o", "json"))
     check(disks["disks"][0]["free_bytes"] > 0, disks)
     sizes = {topic["topic"]: topic["bytes"] for topic in disks["topics"]}

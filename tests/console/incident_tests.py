@@ -42,7 +42,8 @@ def test_a_stopped_broker_a_raised_minimum_and_a_stalled_service(fixture, browse
         eventually(lambda: causes_of_the_stall(cluster), "the causes are not linked", 90)
         causes_of_the_stall(cluster, "group", "review")
         said = cluster.run("why", code=4)
-        assert re.findall(r"^(?:critical|warning|note|resolved) +(\w+ \w+)", said, re.M) == ["Broker 3"], said
+        causes = re.findall(r"^(?:critical|warning|note|resolved) +(\w+ \w+)", said, re.M)
+        assert causes == ["Broker 3"], said
         assert "Group review is stalled on 3 partitions of orders (lag 134)" in said
         person = Person(browser, f"http://127.0.0.1:{cluster.http[1]}", pictures=pictures())
         for name, path in PAGES.items():
