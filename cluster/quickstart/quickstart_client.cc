@@ -21,6 +21,7 @@ namespace {
 constexpr int kSupervisorTimeoutMs = 10'000;
 constexpr int kNodeProbeTimeoutMs = 1000;
 constexpr std::chrono::seconds kNodeExitTimeout{40};
+constexpr std::chrono::seconds kNodeServiceTimeout{15};
 constexpr char kDefaultQuickstartServer[] = "127.0.0.1:9092";
 
 struct QuickstartNodes {
@@ -80,6 +81,31 @@ absl::StatusOr<std::string> ClusterIdAt(const ClusterAccess& access) {
   return response.cluster_id.value_or("");
 }
 
+// The supervisor polls its socket, which paces this loop and the next.
+absl::Status AwaitNodeExit(const QuickstartRecord& quickstart, size_t index, int32_t pid) {
+  const PosixClock clock;
+  for (const MonoTime end = clock.Now() + kNodeExitTimeout; clock.Now() < end;) {
+    Q_ASSIGN_OR_RETURN(const QuickstartNodes now,
+                       CallSupervisor(quickstart, nlohmann::json::object()));
+    if (now.pids[index] != pid) return absl::OkStatus();
+  }
+  return absl::DeadlineExceededError(absl::StrFormat("node %d is still stopping", index + 1));
+}
+
+// It is no error if the node does not serve in time, because it may be waiting for the others.
+absl::Status AwaitNodeService(const QuickstartRecord& quickstart, size_t index) {
+  Q_ASSIGN_OR_RETURN(const ClusterAccess access, ClusterAccess::ByFile(quickstart.servers.at(index),
+                                                                       quickstart.command_config));
+  const PosixClock clock;
+  for (const MonoTime end = clock.Now() + kNodeServiceTimeout;
+       clock.Now() < end && !ClusterIdAt(access).ok();) {
+    Q_ASSIGN_OR_RETURN(const QuickstartNodes now,
+                       CallSupervisor(quickstart, nlohmann::json::object()));
+    if (2 * now.withheld.size() >= now.pids.size()) break;  // There is no quorum.
+  }
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 absl::StatusOr<QuickstartRecord> FindQuickstart(std::string_view servers) {
@@ -112,17 +138,11 @@ absl::Status InjectQuickstartFault(const QuickstartRecord& quickstart, NodeId no
   const bool ends_process =
       fault == "kill" || fault == "halt" || fault == "stop" || fault == "restart";
   const auto index = static_cast<size_t>(node.value() - 1);
-  if (!ends_process || before.pids.at(index) == 0) return absl::OkStatus();
-  // Otherwise the next command could connect to the node as it exits. The supervisor polls its
-  // socket, which paces this loop.
-  const PosixClock clock;
-  const MonoTime end = clock.Now() + kNodeExitTimeout;
-  while (clock.Now() < end) {
-    Q_ASSIGN_OR_RETURN(const QuickstartNodes now,
-                       CallSupervisor(quickstart, nlohmann::json::object()));
-    if (now.pids[index] != before.pids[index]) return absl::OkStatus();
-  }
-  return absl::DeadlineExceededError(absl::StrFormat("node %d is still stopping", node.value()));
+  // Otherwise the next command could connect to the node as it exits or starts.
+  if (ends_process && before.pids.at(index) != 0)
+    Q_RETURN_IF_ERROR(AwaitNodeExit(quickstart, index, before.pids[index]));
+  const bool starts_process = fault == "kill" || fault == "restart" || fault == "start";
+  return starts_process ? AwaitNodeService(quickstart, index) : absl::OkStatus();
 }
 
 absl::StatusOr<std::vector<int32_t>> WithheldQuickstartNodes(const QuickstartRecord& quickstart) {
