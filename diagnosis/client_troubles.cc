@@ -78,6 +78,8 @@ bool ClientTrouble::harms() const {
 }
 
 bool IsOwnTool(const std::string& client_id) {
+  // The clients and groups of a cluster test, which fences and expires them on purpose.
+  if (client_id.starts_with("quorate-chaos-")) return true;
   return std::find(std::begin(kOwnTools), std::end(kOwnTools), client_id) != std::end(kOwnTools);
 }
 

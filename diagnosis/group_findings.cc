@@ -11,6 +11,7 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "diagnosis/client_troubles.h"
 
 namespace quorate {
 namespace {
@@ -252,6 +253,7 @@ std::optional<WhyFinding> FallingBehindAtRates(const std::string& group, int64_t
 std::optional<WhyFinding> RestlessGroup(const std::string& group,
                                         const std::vector<pb::NodeEvent>& events, WallMillis now,
                                         GroupPace pace) {
+  if (IsOwnTool(group)) return std::nullopt;
   const Unrest unrest = UnrestIn(events, now - kRestlessMs);
   const std::vector<WallMillis>& rebalances = unrest.rebalances;
   const bool in_vain = pace == GroupPace::kStandsStill && unrest.most_goings >= kRestlessGoings;

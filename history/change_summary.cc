@@ -1,5 +1,6 @@
 #include "history/change_summary.h"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <iterator>
@@ -184,6 +185,15 @@ std::vector<ChangePhrase> SummarizeChanges(const std::vector<PartChange>& change
     }
   }
   if (unnamed > 0) phrases.push_back({.lead = Counted(unnamed, "more change")});
+  // A single leader change is what the reader is looking for, so it is named.
+  const auto changes_leader = [](const PartChange* one) {
+    return FindField(*one, "leader") != nullptr;
+  };
+  if (std::ranges::count_if(partitions, changes_leader) == 1) {
+    const auto only = std::ranges::find_if(partitions, changes_leader);
+    phrases.push_back(PlainPhrase(**only));
+    partitions.erase(only);
+  }
   if (partitions.size() == 1 && !HasOnlyMinorFields(*partitions[0])) {
     phrases.push_back(PlainPhrase(*partitions[0]));
   } else if (!partitions.empty()) {

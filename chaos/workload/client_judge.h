@@ -6,6 +6,8 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
+#include <set>
 #include <string>
 
 #include "base/clock.h"
@@ -31,6 +33,12 @@ class ClientJudge final : public CheckedHistory {
   AnswersChecker& answers() { return answers_; }
   GapMeter gaps;  // of the topic that is not compacted
 
+  // A group member is expired by force between these two calls, so a membership that was confirmed
+  // before the second one may end without a timeout.
+  void BeginExpiry();
+  void EndExpiry() { expired_until_ = clock_.Now(); }
+
+  void OnHolding(const std::string& member, const Holding& holding, MonoTime now) override;
   void OnSend(const PartitionName& partition, const RecordName& record) override;
   void OnAck(const PartitionName& partition, const RecordName& record, int64_t offset) override;
   void OnOutrage(const std::string& checker, const std::string& text,
@@ -46,6 +54,8 @@ class ClientJudge final : public CheckedHistory {
   const Clock& clock_;
   const std::string compacted_;
   const bool exact_watermarks_;
+  std::set<std::string> members_;
+  std::optional<MonoTime> expired_until_;
 };
 
 }  // namespace quorate::sim

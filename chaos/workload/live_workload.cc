@@ -72,6 +72,14 @@ void LiveWorkload::OnFailure(const std::string& kind) {
   loop_.Run([&] { workload_->OnFailure(kind); });
 }
 
+void LiveWorkload::BeginExpiry() {
+  loop_.Run([&] { workload_->BeginExpiry(); });
+}
+
+void LiveWorkload::EndExpiry() {
+  loop_.Run([&] { workload_->EndExpiry(); });
+}
+
 void LiveWorkload::Storm(Micros time) {
   loop_.Run([&] { workload_->Storm(time); });
 }

@@ -50,6 +50,9 @@ class LiveWorkload {
 
   // Somebody breaks something now: the gaps that follow are put down to it.
   void OnFailure(const std::string& kind);
+  // A group member is expired by force between these calls.
+  void BeginExpiry();
+  void EndExpiry();
   // Admin requests of all kinds for so long.
   void Storm(Micros time);
 

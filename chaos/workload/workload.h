@@ -71,6 +71,9 @@ class Workload {
   void OnBroken(const Phase& phase, const std::string& missing);
 
   void OnFailure(const std::string& kind);
+  // As in ClientJudge.
+  void BeginExpiry() { judge_.BeginExpiry(); }
+  void EndExpiry() { judge_.EndExpiry(); }
   // Topics are made, grown, changed and deleted for so long.
   void Storm(Micros time);
 

@@ -189,7 +189,7 @@ class Judging {
         subject_(subject),
         stop_(stop),
         random_(seed),
-        name_(absl::StrFormat("chaos-test-%x", PosixRandom().Next())),
+        name_(absl::StrFormat("quorate-chaos-%x", PosixRandom().Next())),
         names_(name_) {}
 
   // ERRORS: kCancelled; why there is nothing to judge.
@@ -308,19 +308,20 @@ void PrintOutcome(const sim::WorkloadOutcome& outcome, uint64_t seed, size_t tim
                     length(one.p50), length(one.p99), length(one.longest)});
   }
   PrintTable({"FAILURE", "TIMES", "GAPS", "P50 MS", "P99 MS", "LONGEST MS"}, rows);
-  PrintLine("A gap is a period of at least 100 ms in which a partition acknowledges no write.");
+  PrintLine("A gap is 100 ms or more without an acknowledged write; the times are those of gaps.");
   for (const sim::Violation& one : outcome.violations) {
     PrintLine(absl::StrFormat("violation: %s: %s", one.checker, Printable(one.text)));
   }
   const char* const verdict = outcome.violation_count > 0 ? "FAILED"
                               : times == 0                ? "INCONCLUSIVE"
                                                           : "PASSED";
-  PrintLine(absl::StrFormat(
-      "%s: %d %s injected, %d %s; %d records written and %d read, %d offsets and %d transactions "
-      "committed; seed %d",
-      verdict, times, times == 1 ? "fault" : "faults", outcome.violation_count,
-      outcome.violation_count == 1 ? "violation" : "violations", outcome.written, outcome.read,
-      outcome.commits, outcome.transactions, seed));
+  PrintLine(
+      absl::StrFormat("%s: %d %s injected, %d %s; %d records written, %d reads checked, %d offsets "
+                      "and %d transactions "
+                      "committed; seed %d",
+                      verdict, times, times == 1 ? "fault" : "faults", outcome.violation_count,
+                      outcome.violation_count == 1 ? "violation" : "violations", outcome.written,
+                      outcome.read, outcome.commits, outcome.transactions, seed));
 }
 
 int ReportCertificate(const CertificateOptions& options, const sim::WorkloadOutcome& outcome,
@@ -378,6 +379,8 @@ int RunCertificate(const CertificateOptions& options) {
     const absl::Status removed = RemoveTopics(subject->brokers, certificate.name());
     if (!removed.ok()) ReportError("the test topics were not deleted", removed);
   }
+  if (!own && outcome.ok() && outcome->violation_count > 0)
+    SayOnStderr("note: the topics " + certificate.name() + "-* are kept as evidence");
   if (absl::IsCancelled(outcome.status())) return kExitInterrupted;
   if (!outcome.ok()) {
     ReportError("the test did not finish", outcome.status());

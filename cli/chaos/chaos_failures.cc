@@ -66,7 +66,14 @@ std::vector<FailureKind> Failures::OfAnswers() {
 
 std::vector<FailureKind> Failures::OfClients() {
   return {
-      Event("A group member expires", "expire", [this] { return names_.group; }),
+      {"A group member expires",
+       [this] {
+         workload_.BeginExpiry();
+         absl::StatusOr<std::string> done =
+             DoChaosEvent(control_, {.name = "expire", .target = names_.group});
+         workload_.EndExpiry();
+         return done;
+       }},
       Event("A producer is fenced", "fence", [this] { return names_.transactional_id; }),
       {"Topics are created and deleted",
        [this]() -> absl::StatusOr<std::string> {

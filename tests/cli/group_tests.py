@@ -87,7 +87,7 @@ def test_only_some_partitions(fixture):
 def test_what_is_not_said_is_asked_for(fixture):
     node = with_group(fixture)
     for arguments, said in ((["--topic", "orders"], "--to-earliest"), (["--to-latest"], "--topic"),
-                            (["-t", "orders", "--to-latest", "--to-earliest"], "give one"),
+                            (["-t", "orders", "--to-latest", "--to-earliest"], "give only one"),
                             (["-t", "orders", "--by-duration", "long"], "PT2H30M")):
         code, _, err = quorate("group", "reset", "billing", *arguments, "--bootstrap-server",
                                node.address)

@@ -56,9 +56,12 @@ def test_commands_use_another_node_while_the_first_is_down(fixture):
 def test_the_commands_of_the_banner_run_on_a_secured_cluster_at_another_port(fixture):
     with quickstart(fixture, "--secure", "--port", str(quickstart_port())) as cluster:
         script = re.search(r"another terminal:\n((?:  .*\n)+)", cluster.log())[1]
-        said = shell(fixture, "set -e\n" + script.replace("--quickstart",
-                                                          "--quickstart --minutes 0.02 --seed 1"))
+        # This seed begins by expiring a member of a stable group.
+        short = "--quickstart --minutes 0.05 --seed 1773693057"
+        said = shell(fixture, "set -e\n" + script.replace("--quickstart", short))
         assert re.search(r"^PASSED: [1-9]\d* faults? injected, 0 violations", said, re.M), said
+        setup = "".join(re.findall(r"export .*\n", script))
+        assert "quorate-chaos-" not in shell(fixture, setup + '"$quorate" why || true')
 
 
 def test_a_killed_quickstart_is_not_found_and_the_next_one_serves_schemas(fixture):

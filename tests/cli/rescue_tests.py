@@ -47,7 +47,7 @@ def test_a_rescue_from_an_old_copy_loses_no_record(fixture):
     shutil.rmtree(cluster.nodes.pop(3).directory)
     had = {number: len(cluster.folders(number, "later")) for number in (2, 4)}
     check(all(had.values()), had)
-    check("there was a newer copy" in rescue(first, "--yes", second.data), "it is not told")
+    check("a newer copy existed" in rescue(first, "--yes", second.data), "it is not told")
     first.start()
     cluster.prepare(second).start(wait=False)
     eventually(lambda: cluster.up() == [1, 2, 4], "not all join")

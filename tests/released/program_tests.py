@@ -10,7 +10,7 @@ from harness.command import BINARY, run
 def offered_by(*command):
     """The flags and subcommands that the command's help lists."""
     text = run([BINARY, *command, "--help"]).decode()
-    return {name for names in re.findall(r"^  (\S+(?:, \S+)*)", text, re.M)
+    return {name for names in re.findall(r"^  ((?:\S+, )*\S+)", text, re.M)
             for name in re.findall(r"[\w.-]+", names)}
 
 
