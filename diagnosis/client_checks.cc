@@ -198,7 +198,7 @@ WhyFindings RemovedMembers(const std::vector<RememberedEvent>& events, WallMilli
   std::map<std::pair<std::string, Event::Kind>, WhyFinding> removed;
   for (const RememberedEvent& one : events) {
     const Event& event = one.event.group();
-    if (!IsThrownOut(event.kind()) || one.age >= span) continue;
+    if (!IsThrownOut(event.kind()) || one.age >= span || IsOwnTool(event.group())) continue;
     const auto [entry, is_new] =
         removed.try_emplace({event.group(), event.kind()}, Problem::kMemberRemoved);
     WhyFinding& finding = entry->second;

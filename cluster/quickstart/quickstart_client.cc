@@ -92,16 +92,32 @@ absl::Status AwaitNodeExit(const QuickstartRecord& quickstart, size_t index, int
   return absl::DeadlineExceededError(absl::StrFormat("node %d is still stopping", index + 1));
 }
 
-// It is no error if the node does not serve in time, because it may be waiting for the others.
-absl::Status AwaitNodeService(const QuickstartRecord& quickstart, size_t index) {
-  Q_ASSIGN_OR_RETURN(const ClusterAccess access, ClusterAccess::ByFile(quickstart.servers.at(index),
-                                                                       quickstart.command_config));
+bool ListsBroker(const ClusterAccess& access, int32_t broker) {
+  const auto client = AdminClient::Connect(access, kNodeProbeTimeoutMs);
+  if (!client.ok()) return false;
+  const auto response = MetadataOf(**client, {});
+  return response.ok() && std::ranges::any_of(response->brokers, [broker](const auto& one) {
+           return one.node_id == broker;
+         });
+}
+
+// Until the node and all others know it as a broker. A timeout is no error, because the fault was
+// injected.
+absl::Status AwaitNodeService(const QuickstartRecord& quickstart, NodeId node) {
+  Q_ASSIGN_OR_RETURN(const ClusterAccess access,
+                     ClusterAccess::ByFile("", quickstart.command_config));
   const PosixClock clock;
-  for (const MonoTime end = clock.Now() + kNodeServiceTimeout;
-       clock.Now() < end && !ClusterIdAt(access).ok();) {
+  for (const MonoTime end = clock.Now() + kNodeServiceTimeout; clock.Now() < end;) {
     Q_ASSIGN_OR_RETURN(const QuickstartNodes now,
                        CallSupervisor(quickstart, nlohmann::json::object()));
     if (2 * now.withheld.size() >= now.pids.size()) break;  // There is no quorum.
+    const auto knows_it = [&](int32_t id) {
+      return std::ranges::count(now.withheld, id) > 0 ||
+             ListsBroker(access.At(quickstart.servers[static_cast<size_t>(id - 1)]), node.value());
+    };
+    bool is_known = knows_it(node.value());
+    for (int32_t id = 1; is_known && id <= std::ssize(now.pids); ++id) is_known = knows_it(id);
+    if (is_known) break;
   }
   return absl::OkStatus();
 }
@@ -142,7 +158,7 @@ absl::Status InjectQuickstartFault(const QuickstartRecord& quickstart, NodeId no
   if (ends_process && before.pids.at(index) != 0)
     Q_RETURN_IF_ERROR(AwaitNodeExit(quickstart, index, before.pids[index]));
   const bool starts_process = fault == "kill" || fault == "restart" || fault == "start";
-  return starts_process ? AwaitNodeService(quickstart, index) : absl::OkStatus();
+  return starts_process ? AwaitNodeService(quickstart, node) : absl::OkStatus();
 }
 
 absl::StatusOr<std::vector<int32_t>> WithheldQuickstartNodes(const QuickstartRecord& quickstart) {
