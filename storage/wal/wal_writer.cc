@@ -50,9 +50,13 @@ bool WalWriter::IsCurrent(const std::string& log, uint64_t stream) const {
 }
 
 absl::Status WalWriter::Create() {
+  // An earlier attempt may have stored the state, which must not be without its files.
+  const bool has_named_files = files_->Exists(directory_ + "/" + kWalStateName);
   std::array<std::shared_ptr<File>, 2> data;
   for (size_t i = 0; i < data.size(); ++i) {
     const std::string path = directory_ + "/" + WalFileName(static_cast<int64_t>(i));
+    // After a mere truncation, a power loss could bring back the groups of an earlier WAL.
+    if (!has_named_files && files_->Exists(path)) Q_RETURN_IF_ERROR(files_->Remove(path));
     Q_ASSIGN_OR_RETURN(data[i], files_->Open(path, OpenMode::kCreateFresh));
   }
   Q_RETURN_IF_ERROR(files_->SyncDirectory(directory_));

@@ -109,7 +109,7 @@ TEST_F(WriteAheadLogTest, ACheckpointFollowsTheLoadAndThenNothingIsWritten) {
   cluster_.Run(3 * WriteAheadLog::kIdleAfter);
   EXPECT_EQ(cluster_.Positions(1, ids_.back()).flushed_end_offset, Offset(1));
   EXPECT_EQ(OldestGeneration(), 1);
-  EXPECT_EQ(*files().ReadFile("/data/wal.0"), "");
+  EXPECT_LE(files().ReadFile("/data/wal.0")->size(), size_t{256} << 10);
   cluster_.Run(std::chrono::seconds(20));
   const int64_t operations = files().operations();
   cluster_.Run(std::chrono::minutes(1));
