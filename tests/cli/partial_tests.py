@@ -111,8 +111,8 @@ def test_cancelling_leaves_the_drain_of_another_broker_alone(fixture):
         cluster.run("broker", "drain", broker, "--speed", "10kB", "--no-wait")
     for line in ("broker undrain 3", "broker undrain 3", "rebalance --cancel"):
         check("drain of broker 4 continues" in cluster.run(*line.split()), line)
-        eventually(lambda: re.search(r"removing replicas 4$", cluster.run("topic", "describe", "t"), re.M),
-                   f"after {line}")
+        eventually(lambda: re.search(r"removing replicas 4$", cluster.run("topic", "describe", "t"),
+                                     re.M), f"after {line}")
     check("throttled to 10" in cluster.run("why"), "the drain lost its speed")
     cluster.run("broker", "drain", "4", "--speed", "unlimited")
     replicas = cluster.partitions("t")[0]["replicas"]
