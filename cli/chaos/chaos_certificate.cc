@@ -20,6 +20,7 @@
 #include "base/printable.h"
 #include "base/random.h"
 #include "base/status_macros.h"
+#include "chaos/results/result_line.h"
 #include "chaos/runner/chaos_host.h"
 #include "chaos/workload/live_workload.h"
 #include "cli/chaos/chaos_failures.h"
@@ -312,16 +313,16 @@ void PrintOutcome(const sim::WorkloadOutcome& outcome, uint64_t seed, size_t tim
   for (const sim::Violation& one : outcome.violations) {
     PrintLine(absl::StrFormat("violation: %s: %s", one.checker, Printable(one.text)));
   }
-  const char* const verdict = outcome.violation_count > 0 ? "FAILED"
-                              : times == 0                ? "INCONCLUSIVE"
-                                                          : "PASSED";
-  PrintLine(
-      absl::StrFormat("%s: %d %s injected, %d %s; %d records written, %d reads checked, %d offsets "
-                      "and %d transactions "
-                      "committed; seed %d",
-                      verdict, times, times == 1 ? "fault" : "faults", outcome.violation_count,
-                      outcome.violation_count == 1 ? "violation" : "violations", outcome.written,
-                      outcome.read, outcome.commits, outcome.transactions, seed));
+  const chaos::TestOutcome verdict = outcome.violation_count > 0 ? chaos::TestOutcome::kFailed
+                                     : times == 0                ? chaos::TestOutcome::kInconclusive
+                                                                 : chaos::TestOutcome::kPassed;
+  PrintLine(chaos::ResultLine(
+      verdict,
+      absl::StrFormat("%s injected, %s; %d records written, %d reads checked, %d offsets "
+                      "and %d transactions committed; seed %d",
+                      Counted(static_cast<int64_t>(times), "fault"),
+                      Counted(static_cast<int64_t>(outcome.violation_count), "violation"),
+                      outcome.written, outcome.read, outcome.commits, outcome.transactions, seed)));
 }
 
 int ReportCertificate(const CertificateOptions& options, const sim::WorkloadOutcome& outcome,
@@ -384,7 +385,9 @@ int RunCertificate(const CertificateOptions& options) {
   if (absl::IsCancelled(outcome.status())) return kExitInterrupted;
   if (!outcome.ok()) {
     ReportError("the test did not finish", outcome.status());
-    if (options.output != "json") PrintLine(absl::StrFormat("INCONCLUSIVE: seed %d", seed));
+    if (options.output != "json")
+      PrintLine(
+          chaos::ResultLine(chaos::TestOutcome::kInconclusive, absl::StrFormat("seed %d", seed)));
     return kExitFailed;
   }
   return ReportCertificate(options, *outcome, seed);
