@@ -416,6 +416,7 @@ absl::Status LocalCluster::Signal(LocalNode& node, std::string_view order) {
     node.wanted = true;
     node.gave_up = false;
     node.start_due = {};
+    if (std::exchange(node.paused, false)) process.Signal(SIGCONT);
   } else if (order == "kill" || order == "halt" || order == "stop" || order == "restart") {
     node.ordered = process.running();
     node.held = order == "halt" || order == "stop";

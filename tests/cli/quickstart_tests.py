@@ -34,7 +34,7 @@ def test_commands_use_another_node_while_the_first_is_down(fixture):
         record, socket = runtime_files(fixture)
         assert stat.S_IMODE(socket.stat().st_mode) == 0o600
         cluster_id = run("cluster id")
-        for fault, undo in (("pause", "resume"), ("stop", "start")):
+        for fault, undo in (("pause", "resume"), ("pause", "start"), ("stop", "start")):
             run(f"chaos do {fault} 1")
             assert run("cluster id") == cluster_id
             assert "quorate chaos do stop 2 --anyway" in run("chaos do stop 2", 1)
@@ -45,6 +45,7 @@ def test_commands_use_another_node_while_the_first_is_down(fixture):
                 record.write_text(json.dumps({**recorded, "cluster_id": "another"}))
                 assert "9092" in run("cluster id", 3)
             run(f"chaos do {undo} 1")
+            assert run("cluster id --bootstrap-server localhost:9092") == cluster_id
         eventually(lambda: "9092" in shell(fixture, '"$quorate" cluster info || true'), "node 1")
         assert "quorate chaos do kill 1   # or 2, 3" in run("chaos do kill 7", 1)
         for line in ("do isolate 1", "add 'produce -> close'", "clock +1d"):
