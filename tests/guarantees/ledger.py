@@ -51,8 +51,11 @@ class Ledger:
         """Starts new clients, which aborts the open transaction."""
         self.client = Client(servers)
         self.producer = self.client.producer({"enable.idempotence": True})
+        # After it has bootstrapped again, librdkafka 2.16 can keep a discarded connection as the
+        # group coordinator's, and then hangs in `send_offsets_to_transaction` past its timeout.
         self.transactor = self.client.producer({"transactional.id": "ledger",
-                                                "transaction.timeout.ms": 600_000})
+                                                "transaction.timeout.ms": 600_000,
+                                                "metadata.recovery.strategy": "none"})
         self.transactor.init_transactions(TIMEOUT)
         with contextlib.closing(self.client.consumer("transactional")) as consumer:
             self.group = consumer.consumer_group_metadata()
