@@ -41,6 +41,7 @@
 #include "node/faults/switches.h"
 #include "node/health/disk_watchdog.h"
 #include "node/health/health_socket.h"
+#include "node/health/pause_meter.h"
 #include "node/health/start_probe.h"
 #include "node/health/start_watchdog.h"
 #include "node/live_view.h"
@@ -212,7 +213,8 @@ class Server {
         pools_{PoolWidth(OpenFileLimit(), LogDirectoriesOf(config).size()),
                ExternalConsoleRegistry(config)},
         data_threads_(threads, &clocks_.cluster, &clocks_.real, LogDirectoriesOf(config)),
-        disks_{syncs,
+        disks_{PauseMeter(lease_.loop()),
+               syncs,
                {&syncs, data_threads_.writers(), config.metadata_log_dir,
                 std::bind_front(&Node::NoteHangingDirectory, &node_),
                 std::bind_front(&Node::NoteRespondingDirectory, &node_)},
@@ -260,7 +262,8 @@ class Server {
         node_(Seams(certificates, files, mistakes, stop, switches != nullptr), config, identity) {
     for (const auto& [directory, note] : identity.notes) disks_.ids[directory] = note.directory_id;
     for (const std::string& directory : identity.hanging) disks_.watchdog.MarkGivenUp(directory);
-    syncs.Observe(Micros(0), [this](const std::string& path, Micros took) {
+    syncs.Observe(Micros(0), [this](const std::string& path, Micros span) {
+      const Micros took = disks_.pauses.RunningTime(span);
       node_.NoteSyncEnded();
       if (pools_.blocking_width.NoteSync(took, clocks_.real.Now()))
         pools_.blocking.SetWidth(pools_.blocking_width.width());
@@ -424,6 +427,7 @@ class Server {
   Pools pools_;
   DataThreads data_threads_;
   struct Disks {
+    PauseMeter pauses;
     SyncWatch& syncs;
     DiskWatchdog watchdog;
     std::map<std::string, Uuid> ids;  // constant after construction
