@@ -90,8 +90,8 @@ absl::Status DirectoryChoice::CheckNotAllOutdated(const MetadataImage& image,
   return kafka::KafkaStatus(
       kafka::KafkaError::kInvalidReplicaAssignment,
       absl::StrFormat(
-          "broker %s runs on an old or incomplete copy of its disk, so the records would "
-          "be gone once the right disk is back: `quorate why` names the next step",
+          "every replica (%s) would be on an old or incomplete copy of a disk, so the records "
+          "would be gone once the right disk is back: `quorate why` names the next step",
           absl::StrJoin(replicas, ", ", absl::StreamFormatter())));
 }
 
