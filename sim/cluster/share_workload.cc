@@ -81,6 +81,8 @@ std::vector<ConsumedRecord> ShareWorkload::RecordsToFinish(const ConsumedPartiti
   // Another replica may have compacted all other records away while it was the leader.
   std::map<std::string, ConsumedRecord> last_values;
   ForEachWholeBatch(batches, [&, this](const RecordBatchView& batch) {
+    // A corrupt batch may be the marker of any open transaction, whose outcome is then unknown.
+    if (!batch.VerifyCrc()) return open.clear();
     if (batch.is_control()) {
       const auto type = ControlTypeOf(batch);
       const bool aborts = type.ok() && *type == ControlRecordType::kAbort;
@@ -100,7 +102,7 @@ std::vector<ConsumedRecord> ShareWorkload::RecordsToFinish(const ConsumedPartiti
       if (record.value) last_values.emplace(key, identity);
     };
     auto records = RecordIterator::Open(batch);
-    if (!batch.VerifyCrc() || !records.ok()) return;
+    if (!records.ok()) return;
     IgnoreError(ForEachRecord(*records, add), "other checkers report corrupt batches");
   });
   for (const auto& [key, record] : last_values) found.push_back(record);
