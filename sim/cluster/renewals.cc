@@ -2,11 +2,13 @@
 // (simulation.h).
 #include <chrono>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "broker/broker.h"
+#include "metadata/partition_recovery.h"
 #include "sim/clients/sent_record.h"
 #include "sim/cluster/simulation.h"
 
@@ -16,6 +18,19 @@ namespace {
 constexpr int32_t kProducer = 200;  // number among the producers
 constexpr Micros kRenewalTimeout = std::chrono::seconds(60);
 constexpr Micros kStartsLookPause = std::chrono::milliseconds(200);
+
+// Each broker's disk was reverted under a partition without another replica. The controller then
+// creates no topic until an operator has decided about those partitions.
+bool AreAllBrokersOnOutdatedDisks(const MetadataImage& image) {
+  std::set<NodeId> outdated;
+  for (const auto& [id, topic] : image.topics()) {
+    for (const auto& [index, state] : topic.partitions) {
+      if (state.replicas.size() == 1 && HasWrongDisk(state.replicas[0], state.recovery))
+        outdated.insert(state.replicas[0]);
+    }
+  }
+  return outdated.size() == image.brokers().size();
+}
 
 }  // namespace
 
@@ -52,6 +67,10 @@ void Simulation::AuditRenewals() {
   if (!scenario_.renews_topic) return;
   const std::vector<PartitionName> partitions = PartitionsOf(RenewedTopic());
   const bool there = RunUntil([this] { return renewer_->done(); }, kRenewalTimeout);
+  const ImagePtr image = view_.NewestImage();
+  if (!there && image != nullptr && image->FindTopicByName(RenewedTopic().name) == nullptr &&
+      AreAllBrokersOnOutdatedDisks(*image))
+    return;
   // Only records from here on must stay: a slow producer may give a partition none of them.
   for (const PartitionName& partition : partitions) renewals_.OnEnded(partition);
   Go(world_.now() + std::chrono::seconds(3));
