@@ -137,7 +137,8 @@ void SimTransactor::StartOver(const std::string& why) {
   ++attempt_;
   failures_ = 0;
   coordinators_[kOfGroup] = coordinators_[kOfId] = -1;
-  Next(Micros(client_.random().Between(20'000, 200'000)), &SimTransactor::Initialise);
+  const int64_t longest = phase_ == Phase::kBackingOff ? 3'000'000 : 200'000;
+  Next(Micros(client_.random().Between(20'000, longest)), &SimTransactor::Initialise);
 }
 
 // --- Its name ---
@@ -176,7 +177,7 @@ void SimTransactor::Initialise() {
 // --- A transaction ---
 
 void SimTransactor::Begin() {
-  if (stopped_) {
+  if (phase_ == Phase::kStopped) {
     idle_ = true;
     return;
   }

@@ -35,7 +35,10 @@ class SimTransactor {
   void ReuseSequences() { reuses_sequences_ = !epoch_per_transaction_; }
   void Start();
   // Ends what it has begun, then begins nothing more.
-  void Stop() { stopped_ = true; }
+  void Stop() { phase_ = Phase::kStopped; }
+  // From now on it may wait for seconds after a failure. Two producers with one transactional id
+  // fence each other forever if they restart faster than a transaction takes.
+  void BackOff() { phase_ = Phase::kBackingOff; }
   bool idle() const { return idle_; }
   // Transactions that it was told are committed.
   uint64_t committed() const { return committed_; }
@@ -47,6 +50,7 @@ class SimTransactor {
   void ReadGroupOffset(std::function<void(int64_t)> done);
 
  private:
+  enum class Phase : uint8_t { kEager, kBackingOff, kStopped };
   using Step = void (SimTransactor::*)();
 
   void Next(Micros delay, Step step);
@@ -97,7 +101,7 @@ class SimTransactor {
   bool reuses_sequences_ = false;
   bool has_abandoned_ = false;  // a batch, in this epoch
   int unanswered_writes_ = 0;   // in this epoch; each may still arrive
-  bool stopped_ = false;
+  Phase phase_ = Phase::kEager;
   bool idle_ = false;
   uint64_t committed_ = 0;
   std::string last_error_ = "no response yet";

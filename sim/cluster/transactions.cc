@@ -39,7 +39,10 @@ void Simulation::AuditTransactions() {
     return well;
   };
   std::map<int32_t, uint64_t> before;
-  for (const auto& client : transactors_) before[client->number()] = client->committed();
+  for (const auto& client : transactors_) {
+    before[client->number()] = client->committed();
+    client->BackOff();
+  }
   const auto has_committed = [&](const auto& one) {
     return one->committed() > before[one->number()];
   };
