@@ -636,11 +636,13 @@ void Simulation::BeIdle() {
   world_.RunUntil(world_.now() + kIdleTime);
   IdleChecker(verdict_, scenario_.nodes).Check(begin, watcher_->Moment());
   // Not sooner: whoever joined a group is answered when that is complete, gone or not.
-  for (const auto& node : nodes_) {
-    if (node->started()) {
-      memory_.OnQuiet(node->id().value(), node->broker().listeners().request_bytes());
-    }
-  }
+  const auto held_by = [](const std::unique_ptr<SimNode>& node) -> size_t {
+    return node->started() ? node->broker().listeners().request_bytes() : 0;
+  };
+  // A fetch may wait for as long as a connection may be idle. What has leaked stays longer.
+  if (std::ranges::any_of(nodes_, held_by))
+    world_.RunUntil(world_.now() + BrokerConfig().connections_max_idle);
+  for (const auto& node : nodes_) memory_.OnQuiet(node->id().value(), held_by(node));
 }
 
 RunResult Simulation::Run() {

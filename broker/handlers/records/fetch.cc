@@ -376,6 +376,8 @@ void Fetch(const RequestContext& context, const FetchRequest& request, Reply<Fet
   // An error is told at once.
   const bool has_error = !call->refused.empty() || !call->forbidden.empty();
   spec.max_wait = has_error ? Millis(0) : Millis(std::max(0, request.max_wait_ms));
+  // A client that has gone must not keep its connection for days.
+  spec.max_wait = std::min<Micros>(spec.max_wait, config->connections_max_idle);
   spec.max_bytes = std::max(0, request.max_bytes);
   if (!follower) spec.max_bytes = std::min(spec.max_bytes, config->fetch_max_bytes);
   if (context.quota != nullptr && context.quota->Limits(kFetchQuota))

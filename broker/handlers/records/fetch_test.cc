@@ -110,6 +110,13 @@ class FetchTest : public HandlerFixture {
   std::shared_ptr<MemoryFile> file = std::make_shared<MemoryFile>("0123456789");
 };
 
+TEST_F(FetchTest, WaitsNoLongerThanAConnectionMayBeIdle) {
+  FetchRequest request = Request({0});
+  request.max_wait_ms = INT32_MAX;
+  CallWithFiles(request, 12, nullptr);
+  EXPECT_EQ(replicas.fetched.at(0).max_wait, Millis(600'000));
+}
+
 TEST_F(FetchTest, AnswersWithFileSlicesInEveryVersion) {
   for (int16_t version = 4; version <= 18; ++version) {
     int slices = 0;

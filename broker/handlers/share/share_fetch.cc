@@ -169,7 +169,8 @@ void ShareFetch(const RequestContext& context, const kafka::ShareFetchRequest& r
     for (const int32_t index : topic.partitions)
       call.forgotten.push_back({topic.topic_id, PartitionIndex(index)});
   }
-  call.max_wait = Millis(std::max(request.max_wait_ms, 0));
+  call.max_wait =
+      std::min<Micros>(Millis(std::max(request.max_wait_ms, 0)), config->connections_max_idle);
   call.min_bytes = request.min_bytes;
   call.max_bytes = std::min(request.max_bytes, config->fetch_max_bytes);
   if (context.quota != nullptr && context.quota->Limits(kFetchQuota))
