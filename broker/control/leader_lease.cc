@@ -20,7 +20,9 @@ LeaderLease::LeaderLease(EventLoop* loop, Micros duration, std::function<void()>
 
 MonoTime LeaderLease::Wake() {
   const MonoTime now = loop_->Now();
-  if (now - std::exchange(awake_at_, now) <= 2 * duration_ / 3) return now;
+  const Micros gap = now - std::exchange(awake_at_, now);
+  if (gap <= 2 * duration_ / 3) return now;
+  stood_still_ = std::max(stood_still_, gap);
   // If the controller stood still with this process, its next response would prove nothing.
   valid_until_ = MonoTime();
   woke_at_ = asking_since_ = now;
@@ -44,7 +46,9 @@ void LeaderLease::Stop() {
 bool LeaderLease::IsHeld() { return Wake() < valid_until_ && applied_ >= needed_; }
 
 bool LeaderLease::MayAcknowledge() {
-  return IsHeld() || awake_at_ >= asking_since_ + std::max(duration_, kMinPatience);
+  if (IsHeld()) return true;
+  const Micros patience = std::clamp(stood_still_, kMinPatience, kMaxPatienceAfterStall);
+  return awake_at_ >= asking_since_ + std::max(duration_, patience);
 }
 
 void LeaderLease::Await(Task task) {
@@ -57,6 +61,7 @@ void LeaderLease::OnGrant(const Grant& grant) {
   QCHECK(grant.sent <= now);
   if (grant.sent < woke_at_) return;
   asking_since_ = grant.sent;
+  stood_still_ = Micros(0);
   if (grant.duration > Micros(0)) duration_ = grant.duration;
   // An index may never be reached if its controller is replaced, so a later one can lower it.
   needed_ = now >= valid_until_ ? grant.index : std::min(needed_, grant.index);

@@ -30,6 +30,9 @@ class LeaderLease {
  public:
   // Ten round trips of a slow network; a longer session timeout takes its place.
   static constexpr Micros kMinPatience = Millis(3000);
+  // After standing still, the broker waits as long again, up to this. It has probably been replaced
+  // by then, and its own controller may need several slow fsyncs to step down and name the new one.
+  static constexpr Micros kMaxPatienceAfterStall = Millis(9000);
 
   // A controller's response to a heartbeat.
   struct Grant {
@@ -72,6 +75,7 @@ class LeaderLease {
   MonoTime awake_at_;          // when the loop last ran
   MonoTime woke_at_;           // when it last continued after standing still
   MonoTime asking_since_;      // without a response, and without standing still
+  Micros stood_still_{0};      // the longest time since the last response
   std::vector<Task> waiting_;  // at most one for each partition
   TimerId timer_ = TimerId::kNone;
 };

@@ -78,8 +78,20 @@ TEST_F(LeaderLeaseTest, WithoutAControllerWritesContinueUntilTheNextStall) {
   loop_.Advance(Millis(100));
   EXPECT_TRUE(is_released);
   EXPECT_FALSE(lease_.IsHeld());
-  loop_.Stall(Millis(5000));
+  loop_.Stall(Millis(2000));
   EXPECT_FALSE(lease_.MayAcknowledge());
+  loop_.Advance(LeaderLease::kMinPatience);
+  EXPECT_TRUE(lease_.MayAcknowledge());
+}
+
+TEST_F(LeaderLeaseTest, AfterALongStallItWaitsLongerForAController) {
+  loop_.Stall(Millis(40'000));
+  EXPECT_FALSE(lease_.MayAcknowledge());
+  loop_.Advance(LeaderLease::kMaxPatienceAfterStall - Millis(1));
+  EXPECT_FALSE(lease_.MayAcknowledge());
+  loop_.Advance(Millis(1));
+  EXPECT_TRUE(lease_.MayAcknowledge());
+  Grant(loop_.Now());
   loop_.Advance(LeaderLease::kMinPatience);
   EXPECT_TRUE(lease_.MayAcknowledge());
 }
