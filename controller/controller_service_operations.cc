@@ -13,7 +13,7 @@
 #include "controller/controller_service.h"
 #include "controller/marker_debts.h"
 #include "controller/producer_ids.h"
-#include "controller/schemas/schema_registry_control.h"
+#include "controller/schema_registry_control.h"
 #include "controller/token_control.h"
 #include "metadata/features.h"
 #include "metadata/kinds.h"

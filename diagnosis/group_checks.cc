@@ -18,8 +18,8 @@
 #include "diagnosis/offset_changes.h"
 #include "diagnosis/quota_checks.h"
 #include "diagnosis/reconciliation_findings.h"
-#include "diagnosis/stalls/stall_probes.h"
-#include "diagnosis/stalls/transaction_checks.h"
+#include "diagnosis/stall_probes.h"
+#include "diagnosis/transaction_checks.h"
 #include "history/past_answers.h"
 
 namespace quorate {

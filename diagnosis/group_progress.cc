@@ -10,7 +10,7 @@
 #include "admin/topics.h"
 #include "base/printable.h"
 #include "diagnosis/finding/wording.h"
-#include "diagnosis/stalls/stall_probes.h"
+#include "diagnosis/stall_probes.h"
 #include "metadata/config/config_text.h"
 #include "metadata/config/group_config.h"
 

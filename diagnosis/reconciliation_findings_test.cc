@@ -4,7 +4,7 @@
 
 #include "diagnosis/group_findings.h"
 #include "diagnosis/refusal_words.h"
-#include "diagnosis/stalls/stall_probes.h"
+#include "diagnosis/stall_probes.h"
 
 namespace quorate {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "node/config/config_keys.h"
 #include "node/config/key_rows.h"
-#include "node/settings/group_settings.h"
+#include "node/group_settings.h"
 
 namespace quorate {
 namespace {

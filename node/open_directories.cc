@@ -11,8 +11,8 @@
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
 #include "node/config/initial_controllers.h"
-#include "node/identity/replica_id.h"
 #include "node/metadata_place.h"
+#include "node/replica_id.h"
 
 namespace quorate {
 namespace {

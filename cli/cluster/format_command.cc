@@ -22,7 +22,7 @@
 #include "cli/terminal/output.h"
 #include "cli/terminal/terminal.h"
 #include "metadata/config/config_text.h"
-#include "node/bootstrap/automatic_voters.h"
+#include "node/automatic_voters.h"
 #include "node/config/environment.h"
 #include "node/config/image_security.h"
 #include "node/config/initial_controllers.h"

@@ -9,7 +9,7 @@
 #include "base/status_macros.h"
 #include "cli/terminal/command_line.h"
 #include "cli/terminal/output.h"
-#include "node/bootstrap/automatic_voters.h"
+#include "node/automatic_voters.h"
 #include "node/config/environment.h"
 #include "node/config/image_security.h"
 #include "node/config/image_variables.h"

@@ -26,7 +26,7 @@
 #include "node/config/settled_settings.h"
 #include "node/node_certificates.h"
 #include "node/node_directory.h"
-#include "node/sasl/sasl_startup.h"
+#include "node/sasl_startup.h"
 #include "node/server.h"
 #include "security/login/hide_secrets.h"
 

@@ -12,7 +12,7 @@
 
 #include "absl/strings/str_format.h"
 #include "console/cluster_health.h"
-#include "console/web/brokers/broker_table.h"
+#include "console/web/broker_table.h"
 #include "console/web/frame.h"
 #include "console/web/topic_pages.h"
 #include "metadata/internal_topics.h"

@@ -16,7 +16,7 @@
 #include "console/cluster_health.h"
 #include "console/flow/flow_book.h"
 #include "console/node_reader.h"
-#include "console/web/brokers/broker_table.h"
+#include "console/web/broker_table.h"
 #include "console/web/charts.h"
 #include "console/web/flow_reader.h"
 #include "console/web/frame.h"

@@ -15,7 +15,7 @@
 #include "console/cluster_health.h"
 #include "console/flow/flow_book.h"
 #include "console/web/broker_caller.h"
-#include "console/web/brokers/broker_table.h"
+#include "console/web/broker_table.h"
 #include "console/web/charts.h"
 #include "console/web/frame.h"
 #include "console/web/group_pages.h"

@@ -3,7 +3,7 @@
 #include <chrono>
 
 #include "broker/broker.h"
-#include "sim/checkers/access/throttle_checker.h"
+#include "sim/checkers/throttle_checker.h"
 #include "sim/cluster/simulation.h"
 
 namespace quorate::sim {

@@ -16,8 +16,8 @@
 #include <vector>
 
 #include "metadata/image_loader.h"
-#include "sim/checkers/access/token_checker.h"
 #include "sim/checkers/rights_checker.h"
+#include "sim/checkers/token_checker.h"
 #include "sim/checkers/verdict.h"
 #include "sim/clients/history.h"
 #include "sim/clients/rights_changer.h"

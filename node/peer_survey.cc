@@ -1,0 +1,167 @@
+#include "node/peer_survey.h"
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "absl/strings/str_format.h"
+#include "base/check.h"
+#include "base/event_loop.h"
+#include "proto/quorate/raft.pb.h"
+#include "raft/core/role.h"
+#include "raft/raft_methods.h"
+
+namespace quorate {
+namespace {
+
+constexpr Millis kSurveyInterval{100};
+constexpr Millis kSurveyCallTimeout{2000};
+// The role in the status of a first voter that surveys. One without a list is an observer.
+constexpr char kUnformattedRole[] = "unformatted";
+
+}  // namespace
+
+PeerSurvey::PeerSurvey(Env env, Plan plan) : env_(std::move(env)), plan_(std::move(plan)) {
+  QCHECK(!plan_.peers.empty());
+  QCHECK(plan_.first_voters.empty() || plan_.first_voters.contains(plan_.node));
+  new_voters_.insert(plan_.node);
+  env_.server->Register(
+      kStatusMethod, env_.loop,
+      guard_.Wrap([this](std::unique_ptr<RpcCall> call) { RespondWithStatus(std::move(call)); }));
+  Overhear<pb::BeginTermRequest>(kBeginTermMethod, [](const auto&) { return true; });
+  Overhear<pb::VoteRequest>(kVoteMethod, [](const auto& vote) { return vote.term() > 0; });
+  Overhear<pb::FetchRequest>(kFetchMethod,
+                             [](const auto& fetch) { return fetch.fetch_index() > 0; });
+}
+
+template <typename Request>
+void PeerSurvey::Overhear(const char* method, bool (*has_begun)(const Request&)) {
+  env_.server->Register(
+      method, env_.loop, guard_.Wrap([this, has_begun](std::unique_ptr<RpcCall> call) {
+        Request request;
+        const bool is_ours = request.ParseFromString(std::string(call->request())) &&
+                             request.cluster_id() == plan_.cluster_id;
+        call->Fail(absl::UnavailableError("not formatted yet"));
+        cluster_has_begun_ |= is_ours && has_begun(request);
+      }));
+}
+
+void PeerSurvey::RespondWithStatus(std::unique_ptr<RpcCall> call) const {
+  pb::QuorumStatusResponse status;
+  status.set_cluster_id(plan_.cluster_id);
+  status.set_node_id(plan_.node.value());
+  status.set_role(plan_.first_voters.empty() ? std::string(raft::RoleName(raft::Role::kObserver))
+                                             : kUnformattedRole);
+  status.set_leader_id(kNoNode.value());
+  status.set_dynamic_voters(true);
+  pb::QuorumReplica& self = *status.add_replicas();
+  self.set_node_id(plan_.node.value());
+  self.set_directory_id(plan_.nonce.ToBytes());
+  call->Reply(status.SerializeAsString());
+}
+
+void PeerSurvey::Start() {
+  env_.loop->AssertOnLoop();
+  started_ = env_.loop->Now();
+  BeginRound();
+}
+
+void PeerSurvey::BeginRound() {
+  QCHECK_EQ(round_.pending, 0U);
+  round_ = Round();
+  round_.pending = plan_.peers.size();
+  for (const Endpoint& peer : plan_.peers) {
+    env_.client->Call(peer, kStatusMethod, "", kSurveyCallTimeout, env_.loop,
+                      guard_.Wrap([this, peer](const absl::StatusOr<std::string>& response) {
+                        TakeStatus(peer, response);
+                        if (response.ok()) return EndCall();
+                        // The call's error does not tell a process that hangs from one that does
+                        // not exist.
+                        env_.is_absent(peer, [this, watch = guard_.watch()](bool is_absent) {
+                          if (watch.gone()) return;
+                          round_.has_silent_peer |= !is_absent;
+                          EndCall();
+                        });
+                      }));
+  }
+}
+
+std::string PeerSurvey::ConflictWith(const Endpoint& peer, NodeId node, bool is_own) const {
+  if (!is_own && node == plan_.node)
+    return absl::StrFormat("already runs as node %d", node.value());
+  for (const auto& [voter, endpoint] : plan_.first_voters) {
+    if (endpoint != peer || is_own == (voter == plan_.node)) continue;
+    return absl::StrFormat("is listed as node %d, but runs with the settings of node %d",
+                           voter.value(), node.value());
+  }
+  return "";
+}
+
+void PeerSurvey::TakeStatus(const Endpoint& peer, const absl::StatusOr<std::string>& response) {
+  pb::QuorumStatusResponse status;
+  if (!response.ok() || !status.ParseFromString(*response)) {
+    round_.problems[peer] =
+        response.ok() ? "malformed response" : std::string(response.status().message());
+    return;
+  }
+  const NodeId node(status.node_id());
+  const bool is_own =
+      status.replicas_size() == 1 && status.replicas(0).directory_id() == plan_.nonce.ToBytes();
+  if (status.cluster_id() != plan_.cluster_id) {
+    round_.problems[peer] = "belongs to cluster " + status.cluster_id();
+  } else if (const std::string conflict = ConflictWith(peer, node, is_own); !conflict.empty()) {
+    round_.has_conflict = true;
+    round_.problems[peer] = conflict;
+  } else if (is_own) {
+    round_.own_addresses.insert(peer);
+  } else if (status.term() > 0 || status.log_end_index() > 0) {
+    cluster_has_begun_ = true;
+  } else if (status.role() == raft::RoleName(raft::Role::kObserver)) {
+    // It may have lost its data too, and have heard from a peer that is gone now.
+    ++round_.new_observers;
+    round_.problems[peer] = "does not vote";
+  } else if (plan_.first_voters.contains(node)) {
+    new_voters_.insert(node);
+  } else if (plan_.first_voters.empty()) {
+    round_.problems[peer] = "has not begun its cluster yet";
+  } else {
+    round_.has_conflict = true;
+    round_.problems[peer] = "has other initial controllers";
+  }
+}
+
+std::optional<PeerSurvey::Verdict> PeerSurvey::VerdictOfRound() const {
+  if (round_.has_conflict) return Verdict::kConflict;
+  if (cluster_has_begun_) return Verdict::kJoins;
+  const Micros waited = env_.loop->Now() - started_;
+  if (round_.has_silent_peer && waited < kPatienceWithSilence) return std::nullopt;
+  const size_t voters = plan_.first_voters.size();
+  if (voters > 1)
+    return 2 * new_voters_.size() > voters ? std::optional(Verdict::kFirstVoter) : std::nullopt;
+  if (waited < kListeningTime) return std::nullopt;
+  std::set<Endpoint> own = round_.own_addresses;
+  // The node may be unable to reach itself under its listed name.
+  if (voters == 1) own.insert(plan_.first_voters.at(plan_.node));
+  QCHECK_LE(own.size(), plan_.peers.size());
+  const size_t others = plan_.peers.size() - own.size();
+  if (voters == 0) return others == 0 ? std::optional(Verdict::kAlone) : std::nullopt;
+  return 2 * round_.new_observers >= others ? std::optional(Verdict::kFirstVoter) : std::nullopt;
+}
+
+void PeerSurvey::EndCall() {
+  QCHECK_GT(round_.pending, 0U);
+  if (--round_.pending == 0) EndRound();
+}
+
+void PeerSurvey::EndRound() {
+  std::string peers;
+  for (const auto& [peer, problem] : round_.problems)
+    peers += absl::StrFormat("%s%s: %s", peers.empty() ? "" : "; ", peer.ToString(), problem);
+  if (const std::optional<Verdict> verdict = VerdictOfRound())
+    return env_.on_verdict(*verdict, peers);
+  env_.on_waiting(peers);
+  env_.loop->RunAfter(kSurveyInterval, guard_.Wrap([this] { BeginRound(); }));
+}
+
+}  // namespace quorate
