@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "chaos/workload/workload_part.h"
-#include "sim/clients/consumer.h"
-#include "sim/clients/producer.h"
+#include "checking/clients/consumer.h"
+#include "checking/clients/producer.h"
 
 namespace quorate::sim {
 

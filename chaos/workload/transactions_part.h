@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "chaos/workload/workload_part.h"
-#include "sim/clients/consumer.h"
-#include "sim/clients/transactor.h"
+#include "checking/clients/consumer.h"
+#include "checking/clients/transactor.h"
 
 namespace quorate::sim {
 

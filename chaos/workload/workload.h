@@ -20,9 +20,9 @@
 #include "chaos/workload/gap_meter.h"
 #include "chaos/workload/live_clients.h"
 #include "chaos/workload/phase.h"
-#include "sim/checkers/verdict.h"
-#include "sim/clients/admin_storm.h"
-#include "sim/clients/topic_maker.h"
+#include "checking/checkers/verdict.h"
+#include "checking/clients/admin_storm.h"
+#include "checking/clients/topic_maker.h"
 
 namespace quorate::sim {
 

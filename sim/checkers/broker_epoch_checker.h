@@ -9,7 +9,7 @@
 #include <string>
 #include <utility>
 
-#include "sim/checkers/verdict.h"
+#include "checking/checkers/verdict.h"
 
 namespace quorate::sim {
 

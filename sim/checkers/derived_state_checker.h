@@ -6,8 +6,8 @@
 #include <string>
 
 #include "base/clock.h"
-#include "sim/checkers/verdict.h"
-#include "sim/clients/record_name.h"
+#include "checking/checkers/verdict.h"
+#include "checking/clients/record_name.h"
 #include "storage/producer_state.h"
 
 namespace quorate::sim {

@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "sim/checkers/verdict.h"
-#include "sim/clients/record_name.h"
+#include "checking/checkers/verdict.h"
+#include "checking/clients/record_name.h"
 
 namespace quorate::sim {
 

@@ -6,7 +6,7 @@
 
 #include <cstdint>
 
-#include "sim/checkers/verdict.h"
+#include "checking/checkers/verdict.h"
 
 namespace quorate::sim {
 

@@ -11,8 +11,8 @@
 #include <set>
 #include <vector>
 
-#include "sim/checkers/verdict.h"
-#include "sim/clients/record_name.h"
+#include "checking/checkers/verdict.h"
+#include "checking/clients/record_name.h"
 
 namespace quorate::sim {
 

@@ -10,8 +10,8 @@
 #include <set>
 #include <utility>
 
-#include "sim/checkers/verdict.h"
-#include "sim/clients/record_name.h"
+#include "checking/checkers/verdict.h"
+#include "checking/clients/record_name.h"
 
 namespace quorate::sim {
 

@@ -9,8 +9,8 @@
 #include <cstdint>
 #include <map>
 
-#include "sim/checkers/verdict.h"
-#include "sim/clients/record_name.h"
+#include "checking/checkers/verdict.h"
+#include "checking/clients/record_name.h"
 
 namespace quorate::sim {
 

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/checkers/verdict.h"
-#include "sim/clients/record_name.h"
+#include "checking/checkers/verdict.h"
+#include "checking/clients/record_name.h"
 #include "storage/log_types.h"
 
 namespace quorate::sim {

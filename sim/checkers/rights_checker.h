@@ -17,8 +17,8 @@
 #include <string>
 #include <vector>
 
+#include "checking/checkers/verdict.h"
 #include "security/rights/acl.h"
-#include "sim/checkers/verdict.h"
 #include "sim/clients/rights_history.h"
 
 namespace quorate::sim {

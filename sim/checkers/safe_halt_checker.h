@@ -9,9 +9,9 @@
 
 #include <cstdint>
 
-#include "sim/checkers/records_checker.h"
-#include "sim/checkers/verdict.h"
-#include "sim/clients/record_name.h"
+#include "checking/checkers/records_checker.h"
+#include "checking/checkers/verdict.h"
+#include "checking/clients/record_name.h"
 
 namespace quorate::sim {
 

@@ -25,7 +25,7 @@
 
 #include "base/clock.h"
 #include "base/uuid.h"
-#include "sim/checkers/verdict.h"
+#include "checking/checkers/verdict.h"
 
 namespace quorate::sim {
 

@@ -9,7 +9,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/clock.h"
-#include "sim/checkers/verdict.h"
+#include "checking/checkers/verdict.h"
 
 namespace quorate::sim {
 

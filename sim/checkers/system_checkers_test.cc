@@ -3,9 +3,9 @@
 
 #include <string>
 
+#include "checking/checkers/latest_offset_checker.h"
 #include "sim/checkers/derived_state_checker.h"
 #include "sim/checkers/follower_checker.h"
-#include "sim/checkers/latest_offset_checker.h"
 #include "sim/checkers/memory_checker.h"
 #include "sim/checkers/quorum/read_barrier_checker.h"
 #include "sim/checkers/stale_message_checker.h"

@@ -8,7 +8,7 @@
 
 #include "absl/strings/str_format.h"
 #include "broker/readings/broker_readings.h"
-#include "sim/checkers/verdict.h"
+#include "checking/checkers/verdict.h"
 
 namespace quorate::sim {
 

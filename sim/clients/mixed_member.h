@@ -19,11 +19,11 @@
 #include <utility>
 #include <vector>
 
+#include "checking/checkers/owner_checker.h"
+#include "checking/clients/group_history.h"
+#include "checking/clients/history.h"
+#include "checking/clients/sim_client.h"
 #include "proto/kafka/error.h"
-#include "sim/checkers/owner_checker.h"
-#include "sim/clients/group_history.h"
-#include "sim/clients/history.h"
-#include "sim/clients/sim_client.h"
 
 namespace quorate::sim {
 

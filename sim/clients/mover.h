@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "base/clock.h"
-#include "sim/clients/record_name.h"
-#include "sim/clients/sim_client.h"
+#include "checking/clients/record_name.h"
+#include "checking/clients/sim_client.h"
 
 namespace quorate::sim {
 

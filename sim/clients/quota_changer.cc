@@ -4,12 +4,12 @@
 #include <optional>
 
 #include "base/event_loop.h"
+#include "checking/clients/admin_storm.h"
 #include "proto/kafka/error.h"
 #include "proto/kafka/messages/alter_client_quotas.h"
 #include "proto/kafka/messages/create_topics.h"
 #include "proto/kafka/messages/delete_topics.h"
 #include "proto/kafka/messages/incremental_alter_configs.h"
-#include "sim/clients/admin_storm.h"
 
 namespace quorate::sim {
 namespace {

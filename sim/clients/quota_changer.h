@@ -7,9 +7,9 @@
 #include <cstdint>
 #include <string>
 
+#include "checking/clients/history.h"
+#include "checking/clients/sim_client.h"
 #include "metadata/quotas.h"
-#include "sim/clients/history.h"
-#include "sim/clients/sim_client.h"
 
 namespace quorate::sim {
 

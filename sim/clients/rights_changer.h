@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
-#include "sim/clients/history.h"
-#include "sim/clients/sim_client.h"
+#include "checking/clients/history.h"
+#include "checking/clients/sim_client.h"
 #include "sim/clients/user_connections.h"
 
 namespace quorate::sim {

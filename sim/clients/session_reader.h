@@ -14,9 +14,9 @@
 #include <vector>
 
 #include "base/clock.h"
+#include "checking/clients/sim_client.h"
 #include "proto/kafka/messages/fetch.h"
 #include "sim/clients/rights_history.h"
-#include "sim/clients/sim_client.h"
 #include "sim/clients/user_connections.h"
 
 namespace quorate::sim {

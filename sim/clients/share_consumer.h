@@ -13,10 +13,10 @@
 #include <string>
 #include <vector>
 
+#include "checking/clients/sim_client.h"
 #include "proto/kafka/messages/share_group_heartbeat.h"
 #include "sim/clients/share_fetcher.h"
 #include "sim/clients/share_group_context.h"
-#include "sim/clients/sim_client.h"
 
 namespace quorate::sim {
 

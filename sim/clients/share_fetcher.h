@@ -15,10 +15,10 @@
 #include <set>
 #include <string>
 
+#include "checking/clients/sim_client.h"
 #include "proto/kafka/messages/share_acknowledge.h"
 #include "proto/kafka/messages/share_fetch.h"
 #include "sim/clients/share_group_context.h"
-#include "sim/clients/sim_client.h"
 
 namespace quorate::sim {
 

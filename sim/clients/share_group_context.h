@@ -11,8 +11,8 @@
 #include <string>
 #include <vector>
 
+#include "checking/clients/history.h"
 #include "sim/checkers/share_checker.h"
-#include "sim/clients/history.h"
 #include "storage/records/record_batch.h"
 #include "storage/records/record_iterator.h"
 

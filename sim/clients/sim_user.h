@@ -11,9 +11,9 @@
 #include <string>
 #include <vector>
 
+#include "checking/clients/sim_client.h"
 #include "proto/kafka/error.h"
 #include "sim/clients/rights_history.h"
-#include "sim/clients/sim_client.h"
 #include "sim/clients/user_connections.h"
 
 namespace quorate::sim {

@@ -24,11 +24,11 @@
 #include "base/clock.h"
 #include "base/event_loop.h"
 #include "base/network.h"
+#include "checking/clients/kafka_peer.h"
+#include "checking/clients/sim_client.h"
 #include "client/sasl_exchange.h"
 #include "proto/kafka/response_to.h"
-#include "sim/clients/kafka_peer.h"
 #include "sim/clients/rights_history.h"
-#include "sim/clients/sim_client.h"
 
 namespace quorate::sim {
 

@@ -12,9 +12,9 @@
 #include <vector>
 
 #include "base/random.h"
+#include "checking/clients/group_history.h"
+#include "checking/clients/record_name.h"
 #include "metadata/metadata_image.h"
-#include "sim/clients/group_history.h"
-#include "sim/clients/record_name.h"
 #include "sim/cluster/sim_node.h"
 
 namespace quorate::sim {

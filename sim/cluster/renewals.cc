@@ -8,8 +8,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "broker/broker.h"
+#include "checking/clients/sent_record.h"
 #include "metadata/partition_recovery.h"
-#include "sim/clients/sent_record.h"
 #include "sim/cluster/simulation.h"
 
 namespace quorate::sim {

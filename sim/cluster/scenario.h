@@ -21,11 +21,11 @@
 #include "base/sim/links.h"
 #include "base/sim/sim_pool.h"
 #include "broker/bug_switches.h"
+#include "checking/clients/consumer.h"
+#include "checking/clients/producer.h"
+#include "checking/clients/topic_maker.h"
 #include "controller/bug_switches.h"
 #include "raft/core/bug_switches.h"
-#include "sim/clients/consumer.h"
-#include "sim/clients/producer.h"
-#include "sim/clients/topic_maker.h"
 
 namespace quorate::sim {
 

@@ -15,11 +15,11 @@
 #include <string>
 #include <vector>
 
+#include "checking/checkers/verdict.h"
+#include "checking/clients/history.h"
 #include "metadata/image_loader.h"
 #include "sim/checkers/rights_checker.h"
 #include "sim/checkers/token_checker.h"
-#include "sim/checkers/verdict.h"
-#include "sim/clients/history.h"
 #include "sim/clients/rights_changer.h"
 #include "sim/clients/rights_history.h"
 #include "sim/clients/session_reader.h"

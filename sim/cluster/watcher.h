@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "broker/replica/replica_requests.h"
+#include "checking/checkers/verdict.h"
 #include "metadata/metadata_image.h"
 #include "raft/metadata_quorum.h"
 #include "sim/checkers/broker_epoch_checker.h"
@@ -30,7 +31,6 @@
 #include "sim/checkers/quorum/voter_set_checker.h"
 #include "sim/checkers/recovery_checker.h"
 #include "sim/checkers/stall_checker.h"
-#include "sim/checkers/verdict.h"
 #include "sim/checkers/watermark_checker.h"
 #include "sim/cluster/run_log.h"
 #include "sim/cluster/scenario.h"

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
+#include "checking/clients/sim_client.h"
 #include "registry/rest_api.h"
-#include "sim/clients/sim_client.h"
 #include "sim/schemas/schema_checker.h"
 
 namespace quorate::sim {

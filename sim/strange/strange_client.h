@@ -16,9 +16,9 @@
 #include <vector>
 
 #include "base/random.h"
+#include "checking/clients/history.h"
+#include "checking/clients/sim_client.h"
 #include "proto/kafka/message_tree.h"
-#include "sim/clients/history.h"
-#include "sim/clients/sim_client.h"
 #include "sim/strange/answer_rules.h"
 #include "sim/strange/request_form.h"
 

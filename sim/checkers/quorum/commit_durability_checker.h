@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/checkers/verdict.h"
+#include "checking/checkers/verdict.h"
 
 namespace quorate::sim {
 

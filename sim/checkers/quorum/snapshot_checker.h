@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/checkers/verdict.h"
+#include "checking/checkers/verdict.h"
 
 namespace quorate::sim {
 

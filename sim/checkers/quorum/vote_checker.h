@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <map>
 
-#include "sim/checkers/verdict.h"
+#include "checking/checkers/verdict.h"
 
 namespace quorate::sim {
 

@@ -15,8 +15,8 @@
 #include <string>
 #include <utility>
 
+#include "checking/checkers/verdict.h"
 #include "raft/core/raft_core.h"
-#include "sim/checkers/verdict.h"
 
 namespace quorate::sim {
 
