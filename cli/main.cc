@@ -4,13 +4,31 @@
 #include <vector>
 
 #include "base/posix/own_binary.h"
-#include "cli/commands/commands.h"
+#include "cli/backup/backup_commands.h"
+#include "cli/broker/broker_commands.h"
+#include "cli/chaos/chaos_commands.h"
+#include "cli/cluster/cluster_commands.h"
+#include "cli/config/config_commands.h"
+#include "cli/group/group_commands.h"
 #include "cli/help/help_commands.h"
+#include "cli/kafka_tools/kafka_commands.h"
 #include "cli/kafka_tools/kafka_tools.h"
+#include "cli/logs/log_commands.h"
+#include "cli/metadata/metadata_commands.h"
+#include "cli/quickstart/quickstart_command.h"
+#include "cli/quorum/quorum_command.h"
+#include "cli/records/record_commands.h"
+#include "cli/schema/schema_commands.h"
+#include "cli/security/security_commands.h"
+#include "cli/server/server_command.h"
+#include "cli/simulate/simulate_command.h"
 #include "cli/terminal/command_line.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/terminal.h"
 #include "cli/terminal/version.h"
+#include "cli/topic/topic_commands.h"
+#include "cli/transaction/transaction_commands.h"
+#include "cli/why/why_command.h"
 #include "metadata/levels.h"
 #include "security/keys/openssl_exit.h"
 
@@ -32,9 +50,10 @@ int Run(const std::vector<std::string>& words) {
                    FullVersion());
   const Command root = line.root();
   RegisterQuickstartCommand(root);
-  RegisterServerCommands(root);
+  RegisterServerCommand(root);
+  RegisterSetupCommands(root);
   RegisterReadyCommand(root);
-  RegisterTopicCommands(root);
+  RegisterTopicCommands(&line);
   RegisterGroupCommands(root);
   RegisterProduceCommand(root);
   RegisterConsumeCommand(root);
@@ -67,8 +86,7 @@ int Run(const std::vector<std::string>& words) {
   // The commands that remove or grant.
   for (const char* path : {"acl suggest",         "user set",
                            "user delete",         "user disconnect",
-                           "security init",       "topic trim",
-                           "topic restore",       "why client",
+                           "security init",       "why client",
                            "why group",           "cluster down",
                            "cluster init",        "transaction abort-hanging",
                            "quorum remove-voter", "quota set",

@@ -1,5 +1,7 @@
 // quorate backup list, show, verify, prune
 
+#include "cli/backup/backup_commands.h"
+
 #include <algorithm>
 #include <memory>
 #include <nlohmann/json.hpp>
@@ -19,8 +21,7 @@
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "cli/backup/backup_location.h"
-#include "cli/commands/commands.h"
-#include "cli/group/offset_goal.h"
+#include "cli/shared/offset_goal.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/terminal.h"

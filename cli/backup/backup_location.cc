@@ -26,7 +26,7 @@
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "cli/backup/credential_process.h"
-#include "cli/group/offset_goal.h"
+#include "cli/shared/offset_goal.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/stop_signal.h"
 #include "cli/terminal/terminal.h"

@@ -3,7 +3,7 @@
 #include "absl/algorithm/container.h"
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
-#include "cli/metadata/metadata_source.h"
+#include "cli/shared/metadata_source.h"
 #include "cli/terminal/output.h"
 #include "client/blocking/blocking_brokers.h"
 #include "metadata/config/config_text.h"

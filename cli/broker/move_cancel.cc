@@ -8,7 +8,7 @@
 #include "absl/strings/str_format.h"
 #include "base/printable.h"
 #include "cli/broker/move_calls.h"
-#include "cli/metadata/metadata_source.h"
+#include "cli/shared/metadata_source.h"
 #include "cli/terminal/output.h"
 #include "controller/balance.h"
 #include "history/metadata_past.h"

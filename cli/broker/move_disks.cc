@@ -18,7 +18,7 @@
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "cli/broker/move_progress_line.h"
-#include "cli/metadata/metadata_source.h"
+#include "cli/shared/metadata_source.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/stop_signal.h"
 #include "cli/terminal/table.h"

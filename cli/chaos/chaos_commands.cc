@@ -1,4 +1,6 @@
 // quorate chaos proxy, add, list, remove, clear: failures for the clients of a cluster, on command.
+#include "cli/chaos/chaos_commands.h"
+
 #include <glog/logging.h>
 
 #include <algorithm>
@@ -15,7 +17,6 @@
 #include "base/status_macros.h"
 #include "chaos/runner/chaos_host.h"
 #include "cli/chaos/chaos_options.h"
-#include "cli/commands/commands.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/terminal.h"

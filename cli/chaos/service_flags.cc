@@ -10,7 +10,7 @@
 #include "base/status_macros.h"
 #include "chaos/runner/chaos_program.h"
 #include "chaos/runner/id_command.h"
-#include "cli/schema/registry_access.h"
+#include "cli/shared/registry_access.h"
 #include "cli/terminal/text_file.h"
 
 namespace quorate {

@@ -1,4 +1,6 @@
 // quorate cluster info
+#include "cli/cluster/cluster_commands.h"
+
 #include <algorithm>
 #include <map>
 #include <memory>
@@ -10,9 +12,8 @@
 #include "admin/topics.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
-#include "cli/broker/listed_moves.h"
-#include "cli/cluster/freshness.h"
-#include "cli/commands/commands.h"
+#include "cli/shared/freshness.h"
+#include "cli/shared/listed_moves.h"
 #include "cli/terminal/command_line.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"

@@ -18,7 +18,7 @@
 #include "base/posix/socket_address.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
-#include "cli/commands/commands.h"
+#include "cli/cluster/cluster_commands.h"
 #include "cli/terminal/command_line.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/terminal.h"

@@ -7,7 +7,7 @@
 #include "admin/manual_placement.h"
 #include "admin/nodes.h"
 #include "base/printable.h"
-#include "cli/commands/with_brokers.h"
+#include "cli/shared/with_brokers.h"
 #include "cli/terminal/output.h"
 
 namespace quorate {

@@ -14,7 +14,7 @@
 #include "base/posix/own_binary.h"
 #include "chaos/runner/chaos_host.h"
 #include "cli/backup/restore_commands.h"
-#include "cli/commands/commands.h"
+#include "cli/cluster/cluster_commands.h"
 #include "cli/terminal/command_line.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"

@@ -5,7 +5,7 @@
 #include "absl/strings/str_format.h"
 #include "base/posix/posix_file_system.h"
 #include "base/printable.h"
-#include "cli/cluster/node_options.h"
+#include "cli/server/node_options.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/terminal.h"
 #include "node/node_directory.h"

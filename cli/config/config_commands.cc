@@ -1,8 +1,9 @@
 // The commands of quorate config that ask a cluster, and their options.
+#include "cli/config/config_commands.h"
+
 #include <memory>
 
 #include "absl/strings/str_format.h"
-#include "cli/commands/commands.h"
 #include "cli/config/config_options.h"
 #include "cli/terminal/command_line.h"
 #include "node/config/config_keys.h"

@@ -9,8 +9,8 @@
 #include "absl/strings/str_format.h"
 #include "admin/quotas.h"
 #include "base/printable.h"
-#include "cli/commands/commands.h"
-#include "cli/commands/with_brokers.h"
+#include "cli/config/config_commands.h"
+#include "cli/shared/with_brokers.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 

@@ -9,8 +9,8 @@
 #include "admin/acls.h"
 #include "admin/users.h"
 #include "base/printable.h"
-#include "cli/commands/with_brokers.h"
 #include "cli/config/quota_configs.h"
+#include "cli/shared/with_brokers.h"
 #include "cli/terminal/output.h"
 #include "metadata/quotas.h"
 

@@ -1,9 +1,10 @@
 // The commands of quorate group, and their options.
+#include "cli/group/group_commands.h"
+
 #include <memory>
 
-#include "cli/commands/commands.h"
 #include "cli/group/group_options.h"
-#include "cli/kafka_tools/kafka_group_text.h"
+#include "cli/group/kafka_group_text.h"
 #include "cli/terminal/command_line.h"
 
 namespace quorate {

@@ -8,7 +8,7 @@
 
 #include "absl/status/statusor.h"
 #include "admin/group_view.h"
-#include "cli/group/offset_goal.h"
+#include "cli/shared/offset_goal.h"
 #include "cli/terminal/terminal.h"
 
 namespace quorate {

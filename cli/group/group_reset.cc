@@ -6,10 +6,10 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
-#include "cli/commands/with_brokers.h"
 #include "cli/group/group_options.h"
+#include "cli/group/kafka_group_text.h"
 #include "cli/group/reset_plan.h"
-#include "cli/kafka_tools/kafka_group_text.h"
+#include "cli/shared/with_brokers.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cli/terminal/text.h"

@@ -8,9 +8,9 @@
 #include "base/posix/posix_clock.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
+#include "cli/shared/partition_names.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/text_file.h"
-#include "cli/topic/partition_names.h"
 
 namespace quorate {
 namespace {

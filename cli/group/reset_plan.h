@@ -14,7 +14,7 @@
 #include "admin/group_changes.h"
 #include "admin/group_view.h"
 #include "cli/group/group_options.h"
-#include "cli/group/offset_goal.h"
+#include "cli/shared/offset_goal.h"
 
 namespace quorate {
 

@@ -7,7 +7,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
 #include "admin/features.h"
-#include "cli/commands/commands.h"
+#include "cli/kafka_tools/kafka_commands.h"
 #include "cli/kafka_tools/kafka_quorum.h"
 #include "cli/terminal/output.h"
 #include "proto/kafka/status_to_error.h"

@@ -9,7 +9,7 @@
 #include "admin/nodes.h"
 #include "admin/quorum.h"
 #include "base/error_reason.h"
-#include "cli/commands/commands.h"
+#include "cli/kafka_tools/kafka_commands.h"
 #include "cli/metadata/metadata_commands.h"
 #include "cli/terminal/output.h"
 

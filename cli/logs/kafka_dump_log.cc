@@ -13,7 +13,6 @@
 #include "base/posix/posix_file_system.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
-#include "cli/commands/commands.h"
 #include "cli/logs/log_commands.h"
 #include "cli/logs/record_words.h"
 #include "cli/terminal/output.h"

@@ -16,7 +16,6 @@
 #include "base/posix/posix_file_system.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
-#include "cli/commands/commands.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/terminal.h"
 #include "diagnosis/disk_findings.h"

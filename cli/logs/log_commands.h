@@ -10,6 +10,8 @@
 
 namespace quorate {
 
+void RegisterLogCommands(Command app);
+void RegisterKafkaDumpLog(Command app);
 void RegisterLogDump(Command log);
 // `quorate log dump` for one file; returns the exit code.
 int DumpLogFile(const std::string& path);

@@ -2,7 +2,7 @@
 
 #include "admin/topics.h"
 #include "base/posix/posix_file_system.h"
-#include "cli/commands/with_brokers.h"
+#include "cli/shared/with_brokers.h"
 #include "cli/terminal/output.h"
 #include "node/event_journal.h"
 #include "proto/kafka/status_to_error.h"

@@ -3,7 +3,7 @@
 // The part of `quorate metadata blame` that comes from the journals of the brokers.
 #pragma once
 
-#include "cli/metadata/metadata_source.h"
+#include "cli/shared/metadata_source.h"
 #include "diagnosis/offset_changes.h"
 #include "history/state_path.h"
 

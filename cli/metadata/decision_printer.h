@@ -5,7 +5,7 @@
 
 #include "absl/status/status.h"
 #include "cli/metadata/log_request.h"
-#include "cli/metadata/metadata_source.h"
+#include "cli/shared/metadata_source.h"
 #include "history/metadata_past.h"
 
 namespace quorate {

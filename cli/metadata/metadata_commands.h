@@ -13,6 +13,9 @@
 
 namespace quorate {
 
+void RegisterMetadataCommands(Command app);
+void RegisterKafkaMetadataShell(Command app);
+
 // Each adds its commands below `metadata`.
 void RegisterMetadataLogCommand(Command metadata);                            // log
 void RegisterMetadataQuestionCommands(Command metadata, StateFormat format);  // cat, diff, blame

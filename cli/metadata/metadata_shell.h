@@ -14,7 +14,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "cli/metadata/metadata_source.h"
+#include "cli/shared/metadata_source.h"
 #include "history/state_path.h"
 
 namespace quorate {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/metadata/metadata_source.h"
+#include "cli/shared/metadata_source.h"
 
 namespace quorate {
 

@@ -1,11 +1,12 @@
 // quorate quorum status, and what all commands under `quorate quorum` share
+#include "cli/quorum/quorum_command.h"
+
 #include <memory>
 #include <nlohmann/json.hpp>
 
 #include "absl/strings/str_format.h"
 #include "base/posix/posix_file_system.h"
 #include "base/status_macros.h"
-#include "cli/commands/commands.h"
 #include "cli/quorum/quorum_options.h"
 #include "cli/terminal/command_line.h"
 #include "cli/terminal/output.h"

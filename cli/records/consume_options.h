@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/schema/registry_access.h"
+#include "cli/shared/registry_access.h"
 #include "cli/terminal/terminal.h"
 #include "client/rdkafka/rdkafka_client.h"
 

@@ -5,7 +5,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
-#include "cli/records/property.h"
+#include "cli/shared/property.h"
 
 namespace quorate {
 namespace {

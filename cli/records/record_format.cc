@@ -14,7 +14,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "base/status_macros.h"
-#include "cli/records/property.h"
+#include "cli/shared/property.h"
 #include "cli/terminal/text.h"
 
 namespace quorate {

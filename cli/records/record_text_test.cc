@@ -1,8 +1,8 @@
 #include <string>
 
 #include "cli/records/input_record.h"
-#include "cli/records/property.h"
 #include "cli/records/record_format.h"
+#include "cli/shared/property.h"
 #include "gtest/gtest.h"
 
 namespace quorate {

@@ -4,8 +4,8 @@
 
 #include "absl/strings/str_format.h"
 #include "admin/group_view.h"
-#include "cli/commands/with_brokers.h"
-#include "cli/records/property.h"
+#include "cli/shared/property.h"
+#include "cli/shared/with_brokers.h"
 #include "cli/terminal/output.h"
 
 namespace quorate {

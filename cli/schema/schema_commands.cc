@@ -1,4 +1,6 @@
 // quorate schema list, show, add, check, delete, compatibility, claim, release
+#include "cli/schema/schema_commands.h"
+
 #include <algorithm>
 #include <memory>
 #include <nlohmann/json.hpp>
@@ -10,9 +12,8 @@
 #include "absl/strings/str_split.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
-#include "cli/commands/commands.h"
-#include "cli/commands/with_brokers.h"
-#include "cli/schema/registry_access.h"
+#include "cli/shared/registry_access.h"
+#include "cli/shared/with_brokers.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 

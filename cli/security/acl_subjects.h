@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "cli/commands/with_brokers.h"
+#include "cli/shared/with_brokers.h"
 #include "security/rights/acl.h"
 
 namespace quorate {

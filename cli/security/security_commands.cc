@@ -1,5 +1,7 @@
 // quorate security: certificates for the nodes of a cluster and for its first users; how protected
 // a cluster is.
+#include "cli/security/security_commands.h"
+
 #include <filesystem>
 #include <memory>
 #include <string>
@@ -10,7 +12,6 @@
 #include "base/posix/posix_clock.h"
 #include "base/posix/posix_file_system.h"
 #include "base/status_macros.h"
-#include "cli/commands/commands.h"
 #include "cli/security/security_status.h"
 #include "cli/terminal/command_line.h"
 #include "cli/terminal/output.h"

@@ -16,7 +16,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "cli/topic/name_pattern.h"
+#include "cli/shared/name_pattern.h"
 
 namespace quorate {
 

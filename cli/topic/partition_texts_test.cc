@@ -1,5 +1,5 @@
+#include "cli/shared/partition_names.h"
 #include "cli/topic/partition_filter.h"
-#include "cli/topic/partition_names.h"
 #include "gtest/gtest.h"
 
 namespace quorate {

@@ -1,4 +1,6 @@
 // quorate topic create, alter; the commands of quorate topic
+#include "cli/topic/topic_commands.h"
+
 #include <map>
 #include <memory>
 #include <nlohmann/json.hpp>
@@ -14,10 +16,9 @@
 #include "base/posix/posix_clock.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
-#include "cli/commands/commands.h"
-#include "cli/commands/with_brokers.h"
-#include "cli/config/cleanup_risks.h"
-#include "cli/records/property.h"
+#include "cli/shared/cleanup_risks.h"
+#include "cli/shared/property.h"
+#include "cli/shared/with_brokers.h"
 #include "cli/terminal/command_line.h"
 #include "cli/terminal/output.h"
 #include "cli/topic/topic_options.h"
@@ -391,9 +392,9 @@ void AddRestore(Command noun, const std::shared_ptr<TopicOptions>& options) {
 
 }  // namespace
 
-void RegisterTopicCommands(Command app) {
-  const Command noun =
-      app.AddCommand("topic", "Create, list, describe, alter, trim, delete and restore topics");
+void RegisterTopicCommands(CommandLine* line) {
+  const Command noun = line->root().AddCommand(
+      "topic", "Create, list, describe, alter, trim, delete and restore topics");
   const auto options = std::make_shared<TopicOptions>();
   AddCreate(noun, options);
   AddList(noun, options);
@@ -403,6 +404,7 @@ void RegisterTopicCommands(Command app) {
   AddDelete(noun, options);
   AddRestore(noun, options);
   RegisterTopicOffsets(noun);
+  for (const char* path : {"topic trim", "topic restore"}) line->RejectEmptyValues(path);
 }
 
 }  // namespace quorate

@@ -8,13 +8,13 @@
 
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
-#include "cli/commands/commands.h"
-#include "cli/commands/with_brokers.h"
-#include "cli/group/offset_goal.h"
+#include "cli/shared/offset_goal.h"
+#include "cli/shared/partition_names.h"
+#include "cli/shared/with_brokers.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cli/topic/partition_filter.h"
-#include "cli/topic/partition_names.h"
+#include "cli/topic/topic_commands.h"
 #include "metadata/config/config_text.h"
 #include "node/config/config_keys.h"
 

@@ -10,8 +10,8 @@
 
 #include "admin/configs.h"
 #include "admin/deleted_topics.h"
-#include "cli/kafka_tools/kafka_topic_view.h"
 #include "cli/terminal/terminal.h"
+#include "cli/topic/kafka_topic_view.h"
 #include "client/blocking/admin_client.h"
 
 namespace quorate {

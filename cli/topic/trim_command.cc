@@ -14,7 +14,7 @@
 #include "base/posix/posix_clock.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
-#include "cli/commands/with_brokers.h"
+#include "cli/shared/with_brokers.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
 #include "cli/topic/topic_options.h"

@@ -1,5 +1,7 @@
 // quorate transaction: whose transactions are open, since when, and where; aborting them.
 // What an open one wrote, and all behind it, readers of committed records have to wait for.
+#include "cli/transaction/transaction_commands.h"
+
 #include <algorithm>
 #include <memory>
 #include <nlohmann/json.hpp>
@@ -11,9 +13,8 @@
 #include "admin/transactions.h"
 #include "base/posix/posix_clock.h"
 #include "base/status_macros.h"
-#include "cli/commands/commands.h"
-#include "cli/commands/with_brokers.h"
-#include "cli/metadata/metadata_source.h"
+#include "cli/shared/metadata_source.h"
+#include "cli/shared/with_brokers.h"
 #include "cli/terminal/command_line.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"

@@ -11,7 +11,7 @@
 
 #include "absl/status/status.h"
 #include "admin/quorum.h"
-#include "cli/metadata/metadata_source.h"
+#include "cli/shared/metadata_source.h"
 #include "client/broker_channel.h"
 #include "diagnosis/findings.h"
 #include "history/metadata_past.h"

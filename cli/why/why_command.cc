@@ -1,4 +1,6 @@
 // quorate why, quorate doctor
+#include "cli/why/why_command.h"
+
 #include <algorithm>
 #include <memory>
 #include <optional>
@@ -9,11 +11,10 @@
 #include "admin/outages.h"
 #include "base/posix/posix_file_system.h"
 #include "base/status_macros.h"
-#include "cli/cluster/freshness.h"
-#include "cli/commands/commands.h"
-#include "cli/commands/with_brokers.h"
 #include "cli/metadata/metadata_commands.h"
 #include "cli/quorum/quorum_options.h"
+#include "cli/shared/freshness.h"
+#include "cli/shared/with_brokers.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/terminal.h"
 #include "cli/why/why.h"

@@ -10,7 +10,7 @@
 #include "absl/strings/str_format.h"
 #include "base/posix/own_binary.h"
 #include "cli/chaos/chaos_certificate.h"
-#include "cli/cluster/node_options.h"
+#include "cli/server/node_options.h"
 #include "cli/terminal/command_line.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/terminal.h"
