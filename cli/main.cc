@@ -1,5 +1,4 @@
 // The quorate binary: server and tools.
-#include <algorithm>
 #include <string>
 #include <vector>
 
@@ -24,32 +23,22 @@
 #include "cli/simulate/simulate_command.h"
 #include "cli/terminal/command_line.h"
 #include "cli/terminal/output.h"
+#include "cli/terminal/program.h"
 #include "cli/terminal/terminal.h"
-#include "cli/terminal/version.h"
 #include "cli/topic/topic_commands.h"
 #include "cli/transaction/transaction_commands.h"
 #include "cli/why/why_command.h"
-#include "metadata/levels.h"
-#include "security/keys/openssl_exit.h"
 
 namespace quorate {
 namespace {
 
-std::string FullVersion() {
-  const std::string commit = {
-#include "cli/commit.inc"
-  };
-  return std::string(kVersion) + " metadata level " + std::to_string(MetadataLevel()) +
-         (commit.empty() ? "" : ", commit " + commit);
-}
-
 int Run(const std::vector<std::string>& words) {
-  CommandLine line("quorate",
-                   "Quorate: a replicated log cluster that speaks the Kafka protocol, without "
-                   "ZooKeeper and without a JVM.",
-                   FullVersion());
+  const std::string version = FullVersion({
+#include "cli/terminal/commit.inc"
+  });
+  CommandLine line("quorate", kProgramSentence, version);
   const Command root = line.root();
-  RegisterQuickstartCommand(root);
+  RegisterQuickstartCommand(root, OwnBinary());
   RegisterServerCommand(root);
   RegisterSetupCommands(root);
   RegisterReadyCommand(root);
@@ -82,7 +71,7 @@ int Run(const std::vector<std::string>& words) {
   RegisterKafkaMetadataQuorum(root);
   RegisterKafkaMetadataShell(root);
   RegisterKafkaReassign(root);
-  RegisterHelpCommands(&line, FullVersion());
+  RegisterHelpCommands(&line, version);
   // The commands that remove or grant.
   for (const char* path : {"acl suggest",         "user set",
                            "user delete",         "user disconnect",
@@ -107,13 +96,6 @@ int Run(const std::vector<std::string>& words) {
   return line.Run(words);
 }
 
-// `eval "$(quorate cluster up)"` runs what is printed, and nothing would succeed.
-bool PrintsForEval(const std::vector<std::string>& words) {
-  return words.size() > 2 && words[1] == "cluster" && words[2] == "up" &&
-         std::none_of(words.begin(), words.end(),
-                      [](const std::string& word) { return word.ends_with("json"); });
-}
-
 // Kafka's tools know no other failure than 1, and no exit code for a partial result.
 int RunAsStarted(const std::vector<std::string>& words) {
   const int exit_code = RunTranslated(words, Run);
@@ -128,8 +110,6 @@ int RunAsStarted(const std::vector<std::string>& words) {
 }  // namespace quorate
 
 int main(int argc, char** argv) {
-  quorate::HoldStandardDescriptors(argv);
-  quorate::KeepOpenSslDuringExit();
-  if (argc > 0) quorate::TakeOwnName(argv[0]);
+  quorate::PrepareProcess(argc, argv);
   return quorate::FinishOutput(quorate::RunAsStarted({argv, argv + argc}));
 }

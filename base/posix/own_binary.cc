@@ -4,7 +4,10 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
+#include <cerrno>
+
 #include "base/posix/package_loader.h"
+#include "base/posix/posix_error.h"
 
 namespace quorate {
 namespace {
@@ -23,6 +26,11 @@ std::string OwnBinary() {
   char path[PATH_MAX];
   const ssize_t length = readlink("/proc/self/exe", path, sizeof(path));
   return length > 0 ? BinaryOf({path, static_cast<size_t>(length)}) : "quorate";
+}
+
+absl::Status ReplaceProcess(const std::string& binary, char** argv) {
+  execv(binary.c_str(), argv);
+  return FileError(errno, "run", binary);
 }
 
 void TakeOwnName(const char* started_as) {

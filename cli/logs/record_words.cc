@@ -11,7 +11,7 @@
 namespace quorate {
 namespace {
 
-std::string Words(const OffsetRecord& record) {
+std::string RecordInWords(const OffsetRecord& record) {
   const std::string where = absl::StrFormat("%s/%d", record.key.topic, record.key.partition);
   if (!record.value)
     return absl::StrFormat("group %s forgets its offset in %s", record.group_id, where);
@@ -19,7 +19,7 @@ std::string Words(const OffsetRecord& record) {
                          where);
 }
 
-std::string Words(const GroupRecord& record) {
+std::string RecordInWords(const GroupRecord& record) {
   if (!record.value) return absl::StrFormat("group %s is deleted", record.group_id);
   std::string members;
   for (const GroupSnapshot::Member& member : record.value->members) {
@@ -30,7 +30,7 @@ std::string Words(const GroupRecord& record) {
                          members.empty() ? "no members" : members);
 }
 
-std::string Words(const TransactionRecord& record) {
+std::string RecordInWords(const TransactionRecord& record) {
   if (!record.value) return absl::StrFormat("transactional id %s is forgotten", record.id);
   std::string text = absl::StrFormat("transactional id %s, producer %d, epoch %d: %s", record.id,
                                      record.value->producer_id.value(), record.value->epoch.value(),
@@ -62,12 +62,13 @@ std::string MeaningOf(std::string_view log, const RecordBatchView& batch, const 
   if (record.value) stored.value = std::string(*record.value);
   if (IsOf(log, kTransactionTopic)) {
     const absl::StatusOr<TransactionRecord> decoded = DecodeTransactionRecord(stored);
-    return decoded.ok() ? Words(*decoded) : "";
+    return decoded.ok() ? RecordInWords(*decoded) : "";
   }
   if (IsOf(log, kShareStateTopic)) return ShareStateWords(stored);
   if (std::string words = ConsumerRecordWords(stored); !words.empty()) return words;
   const absl::StatusOr<CoordinatorRecord> decoded = DecodeRecord(stored);
-  return decoded.ok() ? std::visit([](const auto& one) { return Words(one); }, *decoded) : "";
+  return decoded.ok() ? std::visit([](const auto& one) { return RecordInWords(one); }, *decoded)
+                      : "";
 }
 
 }  // namespace quorate

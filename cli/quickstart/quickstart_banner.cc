@@ -8,7 +8,6 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
-#include "base/posix/own_binary.h"
 #include "cli/terminal/text.h"
 
 namespace quorate {
@@ -30,9 +29,9 @@ bool IsFirstOnPath(const std::filesystem::path& binary) {
   return false;
 }
 
-// Adds what another terminal needs first. Returns the word that runs this binary there.
-std::string AddShellSetup(const LocalCluster& cluster, std::vector<std::string>* lines) {
-  const std::filesystem::path binary = OwnBinary();
+// Adds what another terminal needs first. Returns the word that runs `binary` there.
+std::string AddShellSetup(const LocalCluster& cluster, const std::filesystem::path& binary,
+                          std::vector<std::string>* lines) {
   std::string program = "quorate";
   if (!IsFirstOnPath(binary)) {
     if (binary.filename() == program) {
@@ -65,7 +64,8 @@ void AddNextCommands(const std::string& program, std::vector<std::string>* lines
 }  // namespace
 
 std::vector<std::string> QuickstartBanner(const LocalCluster& cluster,
-                                          const ClusterDirectory& directory, int64_t start_ms) {
+                                          const ClusterDirectory& directory, int64_t start_ms,
+                                          const std::string& binary) {
   const size_t nodes = cluster.nodes().size();
   std::vector<std::string> lines = {
       absl::StrFormat("Quorate: %d %s up after %d ms. Cluster id %s", nodes,
@@ -84,7 +84,7 @@ std::vector<std::string> QuickstartBanner(const LocalCluster& cluster,
                       directory.temporary() ? "   (removed at Ctrl-C; keep it with --dir)" : ""));
   lines.push_back(absl::StrFormat("  logs       %s/node-N/server.log", directory.path()));
   lines.emplace_back("Try these in another terminal:");
-  AddNextCommands(AddShellSetup(cluster, &lines), &lines);
+  AddNextCommands(AddShellSetup(cluster, binary, &lines), &lines);
   lines.emplace_back("Ctrl-C stops the cluster.");
   return lines;
 }

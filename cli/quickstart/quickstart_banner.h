@@ -11,8 +11,9 @@
 namespace quorate {
 
 // The lines that `quorate quickstart` prints once its cluster is up: where things are, and the
-// commands to try next.
+// commands to try next with `binary`.
 std::vector<std::string> QuickstartBanner(const LocalCluster& cluster,
-                                          const ClusterDirectory& directory, int64_t start_ms);
+                                          const ClusterDirectory& directory, int64_t start_ms,
+                                          const std::string& binary);
 
 }  // namespace quorate

@@ -68,7 +68,7 @@ int StopCluster(LocalCluster& cluster) {
   return problems.empty() ? kExitDone : kExitFailed;
 }
 
-int Quickstart(const QuickstartOptions& options) {
+int Quickstart(const QuickstartOptions& options, const std::string& program) {
   // The cluster has to be stopped also when nobody reads on, as after Ctrl-C with `| tee log`.
   signal(SIGPIPE, SIG_IGN);
   StopSignal signals(
@@ -115,7 +115,8 @@ int Quickstart(const QuickstartOptions& options) {
       SayOnStderr("warning: `quorate chaos` cannot reach this cluster: " +
                   Printable(std::string(supervisor.status().message())));
     }
-    for (const std::string& line : QuickstartBanner(**cluster, **directory, elapsed.count()))
+    for (const std::string& line :
+         QuickstartBanner(**cluster, **directory, elapsed.count(), program))
       Say(line);
     code = SuperviseUntilStopped(**cluster, supervisor.ok() ? supervisor->get() : nullptr, signals);
   }
@@ -125,7 +126,7 @@ int Quickstart(const QuickstartOptions& options) {
 
 }  // namespace
 
-void RegisterQuickstartCommand(Command app) {
+void RegisterQuickstartCommand(Command app, const std::string& program) {
   auto options = std::make_shared<QuickstartOptions>();
   Command command = app.AddCommand(
       "quickstart", "Start a cluster on this machine; each node is both controller and broker");
@@ -151,7 +152,7 @@ void RegisterQuickstartCommand(Command app) {
            "Demo: records per second (0 = unlimited)")
       .ShowDefault()
       .Needs(demo);
-  command.OnRun([options] { return Quickstart(*options); });
+  command.OnRun([options, program] { return Quickstart(*options, program); });
   command.Footer(
       "All ports are on 127.0.0.1. Node 1 uses --port for clients, +1000 for controllers, +10000\n"
       "for replication (or any free port if that is in use) and +11000 for health and metrics:\n"

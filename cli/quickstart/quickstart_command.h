@@ -3,10 +3,13 @@
 // quorate quickstart
 #pragma once
 
+#include <string>
+
 #include "cli/terminal/command_line.h"
 
 namespace quorate {
 
-void RegisterQuickstartCommand(Command app);
+// `program` is the path of `quorate` for the commands that it suggests. The nodes run OwnBinary().
+void RegisterQuickstartCommand(Command app, const std::string& program);
 
 }  // namespace quorate
