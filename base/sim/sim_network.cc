@@ -263,7 +263,7 @@ void SimConnection::SendIntoNothing() {
   });
 }
 
-// A run of a record's filler (checking/clients/record_name.h) in `bytes`: flips a bit inside of it.
+// A run of a record's filler (checking/record_name.h) in `bytes`: flips a bit inside of it.
 static bool FlipInFiller(std::string* bytes, Random& random) {
   size_t run = 1;
   for (size_t i = 1; i < bytes->size(); ++i) {

@@ -12,7 +12,7 @@
 
 #include "base/clock.h"
 #include "chaos/workload/gap_meter.h"
-#include "checking/clients/checked_history.h"
+#include "checking/checked_history.h"
 
 namespace quorate::sim {
 

@@ -20,7 +20,7 @@
 #include <vector>
 
 #include "base/clock.h"
-#include "checking/clients/record_name.h"
+#include "checking/record_name.h"
 
 namespace quorate::sim {
 

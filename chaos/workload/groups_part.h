@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "chaos/workload/workload_part.h"
-#include "checking/clients/group_member.h"
+#include "checking/group_member.h"
 
 namespace quorate::sim {
 

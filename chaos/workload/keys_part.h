@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "chaos/workload/workload_part.h"
-#include "checking/clients/consumer.h"
-#include "checking/clients/producer.h"
+#include "checking/consumer.h"
+#include "checking/producer.h"
 
 namespace quorate::sim {
 

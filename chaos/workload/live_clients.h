@@ -14,7 +14,7 @@
 #include "base/network.h"
 #include "base/random.h"
 #include "chaos/workload/client_judge.h"
-#include "checking/clients/sim_client.h"
+#include "checking/sim_client.h"
 
 namespace quorate {
 class EventLoop;

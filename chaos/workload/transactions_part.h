@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "chaos/workload/workload_part.h"
-#include "checking/clients/consumer.h"
-#include "checking/clients/transactor.h"
+#include "checking/consumer.h"
+#include "checking/transactor.h"
 
 namespace quorate::sim {
 

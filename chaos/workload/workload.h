@@ -20,9 +20,9 @@
 #include "chaos/workload/gap_meter.h"
 #include "chaos/workload/live_clients.h"
 #include "chaos/workload/phase.h"
-#include "checking/checkers/verdict.h"
-#include "checking/clients/admin_storm.h"
-#include "checking/clients/topic_maker.h"
+#include "checking/admin_storm.h"
+#include "checking/topic_maker.h"
+#include "checking/verdict.h"
 
 namespace quorate::sim {
 

@@ -8,9 +8,9 @@
 
 #include "chaos/workload/live_clients.h"
 #include "chaos/workload/phase.h"
-#include "checking/clients/consumer.h"
-#include "checking/clients/record_name.h"
-#include "checking/clients/topic_maker.h"
+#include "checking/consumer.h"
+#include "checking/record_name.h"
+#include "checking/topic_maker.h"
 
 namespace quorate::sim {
 

@@ -14,7 +14,7 @@
 #include "absl/status/statusor.h"
 #include "backup/cluster_backup.h"
 #include "base/sim/sim_disk.h"
-#include "checking/clients/sim_client.h"
+#include "checking/sim_client.h"
 #include "client/loop_operations.h"
 #include "sim/cluster/scenario.h"
 

@@ -15,8 +15,8 @@
 #include "absl/status/statusor.h"
 #include "backup/manifest.h"
 #include "base/clock.h"
-#include "checking/checkers/verdict.h"
-#include "checking/clients/record_name.h"
+#include "checking/record_name.h"
+#include "checking/verdict.h"
 #include "storage/log.h"
 
 namespace quorate::sim {

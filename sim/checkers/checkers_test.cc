@@ -3,13 +3,13 @@
 
 #include <string>
 
-#include "checking/checkers/answers_checker.h"
-#include "checking/checkers/committed_offset_checker.h"
-#include "checking/checkers/last_value_checker.h"
-#include "checking/checkers/owner_checker.h"
-#include "checking/checkers/producer_id_checker.h"
-#include "checking/checkers/read_checker.h"
-#include "checking/checkers/records_checker.h"
+#include "checking/answers_checker.h"
+#include "checking/committed_offset_checker.h"
+#include "checking/last_value_checker.h"
+#include "checking/owner_checker.h"
+#include "checking/producer_id_checker.h"
+#include "checking/read_checker.h"
+#include "checking/records_checker.h"
 #include "sim/checkers/broker_epoch_checker.h"
 #include "sim/checkers/epoch_cache_checker.h"
 #include "sim/checkers/flush_checker.h"

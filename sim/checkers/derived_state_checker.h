@@ -6,8 +6,8 @@
 #include <string>
 
 #include "base/clock.h"
-#include "checking/checkers/verdict.h"
-#include "checking/clients/record_name.h"
+#include "checking/record_name.h"
+#include "checking/verdict.h"
 #include "storage/producer_state.h"
 
 namespace quorate::sim {

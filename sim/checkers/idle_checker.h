@@ -6,7 +6,7 @@
 
 #include <cstdint>
 
-#include "checking/checkers/verdict.h"
+#include "checking/verdict.h"
 
 namespace quorate::sim {
 

@@ -8,8 +8,8 @@
 #include <map>
 #include <utility>
 
-#include "checking/checkers/verdict.h"
-#include "checking/clients/record_name.h"
+#include "checking/record_name.h"
+#include "checking/verdict.h"
 
 namespace quorate::sim {
 

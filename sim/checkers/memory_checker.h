@@ -9,7 +9,7 @@
 #include <cstdint>
 
 #include "absl/strings/str_format.h"
-#include "checking/checkers/verdict.h"
+#include "checking/verdict.h"
 
 namespace quorate::sim {
 

@@ -10,7 +10,7 @@
 #include <string>
 #include <utility>
 
-#include "checking/checkers/verdict.h"
+#include "checking/verdict.h"
 
 namespace quorate::sim {
 

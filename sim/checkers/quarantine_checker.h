@@ -10,8 +10,8 @@
 #include <set>
 #include <utility>
 
-#include "checking/checkers/verdict.h"
-#include "checking/clients/record_name.h"
+#include "checking/record_name.h"
+#include "checking/verdict.h"
 
 namespace quorate::sim {
 

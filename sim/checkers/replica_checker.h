@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "checking/checkers/verdict.h"
-#include "checking/clients/record_name.h"
+#include "checking/record_name.h"
+#include "checking/verdict.h"
 #include "storage/log_types.h"
 
 namespace quorate::sim {

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "base/clock.h"
-#include "checking/checkers/verdict.h"
-#include "checking/clients/record_name.h"
+#include "checking/record_name.h"
+#include "checking/verdict.h"
 
 namespace quorate::sim {
 

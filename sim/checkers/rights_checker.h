@@ -17,7 +17,7 @@
 #include <string>
 #include <vector>
 
-#include "checking/checkers/verdict.h"
+#include "checking/verdict.h"
 #include "security/rights/acl.h"
 #include "sim/clients/rights_history.h"
 

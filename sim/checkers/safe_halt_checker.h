@@ -9,9 +9,9 @@
 
 #include <cstdint>
 
-#include "checking/checkers/records_checker.h"
-#include "checking/checkers/verdict.h"
-#include "checking/clients/record_name.h"
+#include "checking/record_name.h"
+#include "checking/records_checker.h"
+#include "checking/verdict.h"
 
 namespace quorate::sim {
 

@@ -25,7 +25,7 @@
 
 #include "base/clock.h"
 #include "base/uuid.h"
-#include "checking/checkers/verdict.h"
+#include "checking/verdict.h"
 
 namespace quorate::sim {
 

@@ -9,7 +9,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/clock.h"
-#include "checking/checkers/verdict.h"
+#include "checking/verdict.h"
 
 namespace quorate::sim {
 

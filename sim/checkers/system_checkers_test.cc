@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "checking/checkers/latest_offset_checker.h"
+#include "checking/latest_offset_checker.h"
 #include "sim/checkers/derived_state_checker.h"
 #include "sim/checkers/follower_checker.h"
 #include "sim/checkers/memory_checker.h"

@@ -8,7 +8,7 @@
 
 #include "absl/strings/str_format.h"
 #include "broker/readings/broker_readings.h"
-#include "checking/checkers/verdict.h"
+#include "checking/verdict.h"
 
 namespace quorate::sim {
 

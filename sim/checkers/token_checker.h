@@ -9,7 +9,7 @@
 #include <string>
 #include <utility>
 
-#include "checking/checkers/verdict.h"
+#include "checking/verdict.h"
 #include "sim/clients/token_history.h"
 
 namespace quorate::sim {

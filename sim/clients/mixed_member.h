@@ -19,10 +19,10 @@
 #include <utility>
 #include <vector>
 
-#include "checking/checkers/owner_checker.h"
-#include "checking/clients/group_history.h"
-#include "checking/clients/history.h"
-#include "checking/clients/sim_client.h"
+#include "checking/group_history.h"
+#include "checking/history.h"
+#include "checking/owner_checker.h"
+#include "checking/sim_client.h"
 #include "proto/kafka/error.h"
 
 namespace quorate::sim {

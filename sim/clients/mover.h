@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "base/clock.h"
-#include "checking/clients/record_name.h"
-#include "checking/clients/sim_client.h"
+#include "checking/record_name.h"
+#include "checking/sim_client.h"
 
 namespace quorate::sim {
 

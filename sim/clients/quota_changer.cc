@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "base/event_loop.h"
-#include "checking/clients/admin_storm.h"
+#include "checking/admin_storm.h"
 #include "proto/kafka/error.h"
 #include "proto/kafka/messages/alter_client_quotas.h"
 #include "proto/kafka/messages/create_topics.h"

@@ -7,8 +7,8 @@
 #include <cstdint>
 #include <string>
 
-#include "checking/clients/history.h"
-#include "checking/clients/sim_client.h"
+#include "checking/history.h"
+#include "checking/sim_client.h"
 #include "metadata/quotas.h"
 
 namespace quorate::sim {

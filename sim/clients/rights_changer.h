@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
-#include "checking/clients/history.h"
-#include "checking/clients/sim_client.h"
+#include "checking/history.h"
+#include "checking/sim_client.h"
 #include "sim/clients/user_connections.h"
 
 namespace quorate::sim {

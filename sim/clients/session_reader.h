@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "base/clock.h"
-#include "checking/clients/sim_client.h"
+#include "checking/sim_client.h"
 #include "proto/kafka/messages/fetch.h"
 #include "sim/clients/rights_history.h"
 #include "sim/clients/user_connections.h"

@@ -13,7 +13,7 @@
 #include <string>
 #include <vector>
 
-#include "checking/clients/sim_client.h"
+#include "checking/sim_client.h"
 #include "proto/kafka/messages/share_group_heartbeat.h"
 #include "sim/clients/share_fetcher.h"
 #include "sim/clients/share_group_context.h"

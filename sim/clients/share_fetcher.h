@@ -15,7 +15,7 @@
 #include <set>
 #include <string>
 
-#include "checking/clients/sim_client.h"
+#include "checking/sim_client.h"
 #include "proto/kafka/messages/share_acknowledge.h"
 #include "proto/kafka/messages/share_fetch.h"
 #include "sim/clients/share_group_context.h"

@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "checking/clients/history.h"
+#include "checking/history.h"
 #include "sim/checkers/share_checker.h"
 #include "storage/records/record_batch.h"
 #include "storage/records/record_iterator.h"

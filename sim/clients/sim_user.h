@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "checking/clients/sim_client.h"
+#include "checking/sim_client.h"
 #include "proto/kafka/error.h"
 #include "sim/clients/rights_history.h"
 #include "sim/clients/user_connections.h"

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "checking/clients/history.h"
+#include "checking/history.h"
 #include "sim/clients/token_history.h"
 #include "sim/clients/user_connections.h"
 

@@ -10,8 +10,8 @@
 
 #include "base/clock.h"
 #include "base/uuid.h"
-#include "checking/clients/sim_client.h"
-#include "checking/clients/topic_maker.h"
+#include "checking/sim_client.h"
+#include "checking/topic_maker.h"
 
 namespace quorate::sim {
 

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "base/clock.h"
-#include "checking/clients/sim_client.h"
+#include "checking/sim_client.h"
 
 namespace quorate::sim {
 

@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "base/random.h"
-#include "checking/clients/group_history.h"
-#include "checking/clients/record_name.h"
+#include "checking/group_history.h"
+#include "checking/record_name.h"
 #include "metadata/metadata_image.h"
 #include "sim/cluster/sim_node.h"
 

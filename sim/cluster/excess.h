@@ -33,7 +33,7 @@
 #include <vector>
 
 #include "base/random.h"
-#include "checking/checkers/records_checker.h"
+#include "checking/records_checker.h"
 #include "sim/cluster/fault_injector.h"
 
 namespace quorate::sim {

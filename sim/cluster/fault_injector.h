@@ -33,7 +33,7 @@
 #include "base/sim/links.h"
 #include "base/sim/sim_network.h"
 #include "base/sim/sim_rpc.h"
-#include "checking/clients/admin_storm.h"
+#include "checking/admin_storm.h"
 #include "raft/voter_change.h"
 #include "sim/clients/mover.h"
 #include "sim/clients/topic_returner.h"

@@ -8,7 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "broker/broker.h"
-#include "checking/clients/sent_record.h"
+#include "checking/sent_record.h"
 #include "metadata/partition_recovery.h"
 #include "sim/cluster/simulation.h"
 

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "base/random.h"
-#include "checking/clients/record_name.h"
+#include "checking/record_name.h"
 #include "sim/cluster/sim_node.h"
 
 namespace quorate::sim {

@@ -21,9 +21,9 @@
 #include "base/sim/links.h"
 #include "base/sim/sim_pool.h"
 #include "broker/bug_switches.h"
-#include "checking/clients/consumer.h"
-#include "checking/clients/producer.h"
-#include "checking/clients/topic_maker.h"
+#include "checking/consumer.h"
+#include "checking/producer.h"
+#include "checking/topic_maker.h"
 #include "controller/bug_switches.h"
 #include "raft/core/bug_switches.h"
 

@@ -22,7 +22,7 @@
 #include "base/sim/sim_rpc.h"
 #include "base/sim/sim_state_store.h"
 #include "base/sim/world.h"
-#include "checking/checkers/verdict.h"
+#include "checking/verdict.h"
 #include "metadata/image_loader.h"
 #include "metadata/image_store.h"
 #include "node/config/server_config.h"

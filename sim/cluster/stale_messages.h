@@ -18,7 +18,7 @@
 #include "base/random.h"
 #include "base/sim/sim_rpc.h"
 #include "base/sim/world.h"
-#include "checking/clients/record_name.h"
+#include "checking/record_name.h"
 #include "sim/checkers/stale_message_checker.h"
 #include "sim/cluster/sim_node.h"
 

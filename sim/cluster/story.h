@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "base/clock.h"
-#include "checking/checkers/verdict.h"
+#include "checking/verdict.h"
 #include "sim/cluster/run_log.h"
 
 namespace quorate::sim {

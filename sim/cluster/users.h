@@ -15,8 +15,8 @@
 #include <string>
 #include <vector>
 
-#include "checking/checkers/verdict.h"
-#include "checking/clients/history.h"
+#include "checking/history.h"
+#include "checking/verdict.h"
 #include "metadata/image_loader.h"
 #include "sim/checkers/rights_checker.h"
 #include "sim/checkers/token_checker.h"

@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "broker/replica/replica_requests.h"
-#include "checking/checkers/verdict.h"
+#include "checking/verdict.h"
 #include "metadata/metadata_image.h"
 #include "raft/metadata_quorum.h"
 #include "sim/checkers/broker_epoch_checker.h"

@@ -18,7 +18,7 @@
 #include "base/sim/links.h"
 #include "base/sim/sim_rpc.h"
 #include "base/sim/world.h"
-#include "checking/checkers/verdict.h"
+#include "checking/verdict.h"
 #include "sim/checkers/flush_checker.h"
 #include "sim/checkers/leadership_checker.h"
 #include "sim/checkers/metadata_checker.h"

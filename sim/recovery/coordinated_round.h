@@ -23,11 +23,11 @@
 #include <utility>
 #include <vector>
 
-#include "checking/checkers/committed_offset_checker.h"
-#include "checking/checkers/transaction_checker.h"
-#include "checking/clients/consumer.h"
-#include "checking/clients/group_member.h"
-#include "checking/clients/transactor.h"
+#include "checking/committed_offset_checker.h"
+#include "checking/consumer.h"
+#include "checking/group_member.h"
+#include "checking/transaction_checker.h"
+#include "checking/transactor.h"
 #include "sim/recovery/recovery_cluster.h"
 #include "sim/recovery/share_and_streams_round.h"
 #include "sim/recovery/stored_records.h"

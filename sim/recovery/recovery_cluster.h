@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "checking/checkers/producer_id_checker.h"
+#include "checking/producer_id_checker.h"
 #include "sim/checkers/quarantine_checker.h"
 #include "sim/cluster/simulation.h"
 

@@ -7,7 +7,7 @@
 #include "broker/broker.h"
 #include "broker/replica/log_dirs/kept_logs.h"
 #include "broker/replica/partition/partition_directory.h"
-#include "checking/clients/sent_record.h"
+#include "checking/sent_record.h"
 #include "sim/clients/share_group_context.h"
 #include "storage/wal/wal_format.h"
 #include "storage/wal/wal_replay.h"

@@ -11,7 +11,7 @@
 #include <string>
 
 #include "absl/strings/str_format.h"
-#include "checking/checkers/verdict.h"
+#include "checking/verdict.h"
 
 namespace quorate::sim {
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "checking/clients/sim_client.h"
+#include "checking/sim_client.h"
 #include "registry/rest_api.h"
 #include "sim/schemas/schema_checker.h"
 

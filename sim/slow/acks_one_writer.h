@@ -13,7 +13,7 @@
 
 #include "base/clock.h"
 #include "base/ids.h"
-#include "checking/clients/sim_client.h"
+#include "checking/sim_client.h"
 
 namespace quorate::sim {
 

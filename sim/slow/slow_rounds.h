@@ -21,7 +21,7 @@
 #include <string>
 
 #include "base/clock.h"
-#include "checking/clients/sim_client.h"
+#include "checking/sim_client.h"
 #include "sim/cluster/cluster_view.h"
 #include "sim/cluster/stage.h"
 #include "sim/slow/acks_one_writer.h"

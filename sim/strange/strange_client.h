@@ -16,8 +16,8 @@
 #include <vector>
 
 #include "base/random.h"
-#include "checking/clients/history.h"
-#include "checking/clients/sim_client.h"
+#include "checking/history.h"
+#include "checking/sim_client.h"
 #include "proto/kafka/message_tree.h"
 #include "sim/strange/answer_rules.h"
 #include "sim/strange/request_form.h"

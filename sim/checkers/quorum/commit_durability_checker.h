@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "checking/checkers/verdict.h"
+#include "checking/verdict.h"
 
 namespace quorate::sim {
 

@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <map>
 
-#include "checking/checkers/verdict.h"
+#include "checking/verdict.h"
 
 namespace quorate::sim {
 

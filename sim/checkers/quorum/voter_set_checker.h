@@ -15,7 +15,7 @@
 #include <string>
 #include <utility>
 
-#include "checking/checkers/verdict.h"
+#include "checking/verdict.h"
 #include "raft/core/raft_core.h"
 
 namespace quorate::sim {
