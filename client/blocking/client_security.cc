@@ -15,7 +15,6 @@
 #include "base/status_macros.h"
 #include "client/blocking/oauth_tokens.h"
 #include "security/keys/key_store.h"
-#include "security/keys/machine_trust.h"
 #include "security/login/jaas.h"
 #include "security/login/java_options.h"
 

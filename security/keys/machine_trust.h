@@ -12,9 +12,4 @@ namespace quorate {
 // ERRORS: kNotFound.
 absl::StatusOr<std::string> MachineTrustFile(FileSystem& files);
 
-// The CAs, as PEM, for a client without a truststore: those of -Djavax.net.ssl.trustStore in
-// $KAFKA_OPTS if that file exists, as in Java, and otherwise the machine's.
-// ERRORS: as MachineTrustFile; kInvalidArgument, naming KAFKA_OPTS.
-absl::StatusOr<std::string> ReadDefaultTrust(FileSystem& files);
-
 }  // namespace quorate

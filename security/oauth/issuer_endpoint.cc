@@ -10,7 +10,7 @@
 #include "absl/strings/str_format.h"
 #include "base/status_macros.h"
 #include "security/keys/key_store.h"
-#include "security/keys/machine_trust.h"
+#include "security/login/java_options.h"
 #include "security/login/shared_library.h"
 
 namespace quorate {
