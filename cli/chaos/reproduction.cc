@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "absl/strings/str_format.h"
+#include "base/posix/posix_clock.h"
 #include "base/printable.h"
 #include "chaos/shrink.h"
 #include "cli/terminal/output.h"

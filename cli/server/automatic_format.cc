@@ -9,6 +9,7 @@
 #include "base/posix/posix_file_system.h"
 #include "base/posix/posix_random.h"
 #include "base/status_macros.h"
+#include "cli/server/node_options.h"
 #include "cli/terminal/output.h"
 #include "metadata/config/config_text.h"
 #include "node/automatic_voters.h"
