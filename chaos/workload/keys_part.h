@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "chaos/workload/workload_part.h"
-#include "sim/clients/consumer.h"
-#include "sim/clients/producer.h"
+#include "checking/consumer.h"
+#include "checking/producer.h"
 
 namespace quorate::sim {
 

@@ -6,8 +6,8 @@
 #include <string>
 
 #include "base/clock.h"
-#include "sim/checkers/verdict.h"
-#include "sim/clients/record_name.h"
+#include "checking/record_name.h"
+#include "checking/verdict.h"
 #include "storage/producer_state.h"
 
 namespace quorate::sim {

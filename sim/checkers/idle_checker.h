@@ -6,7 +6,7 @@
 
 #include <cstdint>
 
-#include "sim/checkers/verdict.h"
+#include "checking/verdict.h"
 
 namespace quorate::sim {
 

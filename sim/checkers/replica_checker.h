@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/checkers/verdict.h"
-#include "sim/clients/record_name.h"
+#include "checking/record_name.h"
+#include "checking/verdict.h"
 #include "storage/log_types.h"
 
 namespace quorate::sim {

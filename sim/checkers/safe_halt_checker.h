@@ -9,9 +9,9 @@
 
 #include <cstdint>
 
-#include "sim/checkers/records_checker.h"
-#include "sim/checkers/verdict.h"
-#include "sim/clients/record_name.h"
+#include "checking/record_name.h"
+#include "checking/records_checker.h"
+#include "checking/verdict.h"
 
 namespace quorate::sim {
 

@@ -8,8 +8,8 @@
 #include <map>
 #include <tuple>
 
-#include "sim/checkers/verdict.h"
-#include "sim/clients/record_name.h"
+#include "checking/record_name.h"
+#include "checking/verdict.h"
 
 namespace quorate::sim {
 

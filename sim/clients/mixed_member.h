@@ -19,11 +19,11 @@
 #include <utility>
 #include <vector>
 
+#include "checking/group_history.h"
+#include "checking/history.h"
+#include "checking/owner_checker.h"
+#include "checking/sim_client.h"
 #include "proto/kafka/error.h"
-#include "sim/checkers/owner_checker.h"
-#include "sim/clients/group_history.h"
-#include "sim/clients/history.h"
-#include "sim/clients/sim_client.h"
 
 namespace quorate::sim {
 

@@ -7,9 +7,9 @@
 #include <cstdint>
 #include <string>
 
+#include "checking/history.h"
+#include "checking/sim_client.h"
 #include "metadata/quotas.h"
-#include "sim/clients/history.h"
-#include "sim/clients/sim_client.h"
 
 namespace quorate::sim {
 
