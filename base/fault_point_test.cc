@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <string>
+#include <string_view>
+#include <vector>
 
 namespace quorate {
 namespace {
@@ -54,6 +56,41 @@ TEST(FaultPoint, EveryPointIsListedOnceAlsoIfItIsNeverReached) {
   EXPECT_EQ(Count("test.step", FaultPoint::Kind::kFailpoint), 1);
   for (size_t i = 0; i < FaultPoints().size(); ++i) EXPECT_EQ(FaultPoints()[i]->number, i);
   static_cast<void>(&NeverCalled);
+}
+
+bool HasFirstBug() { return MUTANT("test-first"); }
+bool HasSecondBug() { return MUTANT("test-second"); }
+[[maybe_unused]] bool HasUnreachedBug() { return MUTANT("test-unreached"); }
+
+TEST(Mutant, IsDisabledByDefault) { EXPECT_FALSE(HasFirstBug()); }
+
+TEST(Mutant, IsEnabledAtAllOfItsSitesUntilTheScopeEnds) {
+  {
+    const ScopedMutants mutant("test-first");
+    EXPECT_TRUE(HasFirstBug());
+    EXPECT_TRUE(MUTANT("test-first"));
+    EXPECT_FALSE(HasSecondBug());
+  }
+  EXPECT_FALSE(HasFirstBug());
+}
+
+TEST(Mutant, AnInnerScopeReplacesTheMutantsOfAnOuterOne) {
+  const ScopedMutants both(std::vector<std::string_view>{"test-first", "test-second"});
+  {
+    const ScopedMutants none;
+    EXPECT_FALSE(HasFirstBug());
+    EXPECT_FALSE(HasSecondBug());
+  }
+  EXPECT_TRUE(HasFirstBug());
+  EXPECT_TRUE(HasSecondBug());
+}
+
+TEST(Mutant, ASiteIsListedAlsoIfItIsNeverReached) {
+  EXPECT_TRUE(MutantSites().contains("test-unreached"));
+}
+
+TEST(MutantDeathTest, ANameWithoutASiteFailsACheck) {
+  EXPECT_DEATH(SetMutants({"test-misspelt"}), "test-misspelt");
 }
 
 }  // namespace
