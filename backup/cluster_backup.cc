@@ -9,6 +9,7 @@
 #include "absl/strings/str_format.h"
 #include "backup/partition_copy.h"
 #include "base/error_reason.h"
+#include "base/fault_point.h"
 #include "base/status_macros.h"
 #include "metadata/features.h"
 #include "metadata/kinds.h"
@@ -119,7 +120,7 @@ absl::Status ClusterBackup::TakeCut(BrokerClients& brokers) {
     partition.set_partition(at.partition());
     partition.set_size_bytes(at.log_start() < at.high_watermark() ? at.size_bytes() : 0);
   }
-  if (bugs_.report_false_leaderless && !wanted.partitions().empty())
+  if (MUTANT("report-false-leaderless") && !wanted.partitions().empty())
     return absl::UnavailableError("partition " + NameOf(wanted.partitions(0)) + " has no leader");
   return writer_.Begin(std::move(wanted), metadata_);
 }
@@ -130,8 +131,8 @@ absl::Status ClusterBackup::CopyAll(BrokerClients& brokers) {
   for (int i = 0; const pb::PartitionCut& at : cut_.partitions()) {
     pb::BackupPartition* const partition = writer_.partition(i++);
     if (unreachable.contains(at.leader())) continue;
-    absl::Status status = CopyPartition(brokers.At(at.leader()), at, metadata_.incarnations,
-                                        &writer_, partition, bugs_);
+    absl::Status status =
+        CopyPartition(brokers.At(at.leader()), at, metadata_.incarnations, &writer_, partition);
     if (status.ok()) continue;
     if (kafka::CarriedError(status) == kafka::KafkaError::kTopicAuthorizationFailed)
       return kafka::KafkaStatus(

@@ -12,7 +12,6 @@
 
 #include "absl/status/statusor.h"
 #include "backup/backup_writer.h"
-#include "backup/bug_switches.h"
 #include "client/broker_channel.h"
 
 namespace quorate {
@@ -24,9 +23,8 @@ class ClusterBackup {
   static constexpr Millis kRetryPause{1020};
 
   // The hold on cleanup only makes further rounds rare; correctness does not need it.
-  explicit ClusterBackup(BackupWriter* writer, bool holds_cleanup = true,
-                         const BackupBugSwitches& bugs = {})
-      : writer_(*writer), holds_cleanup_(holds_cleanup), bugs_(bugs) {}
+  explicit ClusterBackup(BackupWriter* writer, bool holds_cleanup = true)
+      : writer_(*writer), holds_cleanup_(holds_cleanup) {}
 
   // Returns the name of the finished backup.
   absl::StatusOr<std::string> Attempt(BrokerClients& brokers);
@@ -47,7 +45,6 @@ class ClusterBackup {
 
   BackupWriter& writer_;
   const bool holds_cleanup_;
-  const BackupBugSwitches bugs_;
   pb::Cut cut_;
   PortableMetadata metadata_;
   int refreshes_ = 0;

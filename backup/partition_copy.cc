@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "base/fault_point.h"
 #include "base/status_macros.h"
 #include "proto/kafka/messages/fetch.h"
 
@@ -17,8 +18,8 @@ constexpr int kMaxRestarts = 3;
 class PartitionCopy {
  public:
   PartitionCopy(BrokerChannel& leader, const pb::PartitionCut& cut, const Incarnations& live,
-                BackupWriter* writer, pb::BackupPartition* partition, const BackupBugSwitches& bugs)
-      : leader_(leader), cut_(cut), live_(live), writer_(*writer), copy_(*partition), bugs_(bugs) {}
+                BackupWriter* writer, pb::BackupPartition* partition)
+      : leader_(leader), cut_(cut), live_(live), writer_(*writer), copy_(*partition) {}
 
   absl::Status Run() {
     FitToCut();
@@ -60,7 +61,7 @@ class PartitionCopy {
         cut_.gaps_to() > 0 && ChunkBytes(copy_) > 2 * cut_.size_bytes() + kCompactedSlackBytes;
     // An unclean election can lower each of the three offsets.
     const bool went_back = CopiedEnd(copy_) > end() || copy_.log_start() > cut_.log_start() ||
-                           (copy_.gaps_to() > max_gaps_to() && !bugs_.ignore_gaps_beyond_cut);
+                           (copy_.gaps_to() > max_gaps_to() && !MUTANT("ignore-gaps-beyond-cut"));
     if (chunks.empty() || is_bloated || went_back) RestartCopy(&copy_, cut_.log_start());
     const bool has_moved = copy_.is_trimmed_since() || copy_.log_start() < cut_.log_start();
     copy_.set_is_trimmed_since(has_moved && !chunks.empty() &&
@@ -170,13 +171,13 @@ class PartitionCopy {
     if (copy_.chunks().empty() || has_begun_since) copy_.set_purged_to(fetched.purged_to);
     return fetched.purged_to == copy_.purged_to() ||
            CopiedEnd(copy_) >= std::max(fetched.purged_to, copy_.purged_to()) ||
-           bugs_.ignore_purged_tombstones;
+           MUTANT("ignore-purged-tombstones");
   }
 
   absl::Status Take(const Fetched& fetched) {
     if (fetched.gaps_to < 0 || fetched.high_watermark < end())
       return absl::AbortedError("its leader sent no records");
-    if (fetched.gaps_to > max_gaps_to() && !bugs_.ignore_gaps_beyond_cut)
+    if (fetched.gaps_to > max_gaps_to() && !MUTANT("ignore-gaps-beyond-cut"))
       return absl::AbortedError("it was compacted after the cut");
     if (!FollowPurges(fetched)) return Restart();
     const int64_t position = CopiedEnd(copy_);
@@ -209,7 +210,6 @@ class PartitionCopy {
   const Incarnations& live_;
   BackupWriter& writer_;
   pb::BackupPartition& copy_;
-  const BackupBugSwitches bugs_;
   bool is_done_ = false;
   int restarts_ = 0;
 };
@@ -218,8 +218,8 @@ class PartitionCopy {
 
 absl::Status CopyPartition(BrokerChannel& leader, const pb::PartitionCut& cut,
                            const Incarnations& live, BackupWriter* writer,
-                           pb::BackupPartition* partition, const BackupBugSwitches& bugs) {
-  return PartitionCopy(leader, cut, live, writer, partition, bugs).Run();
+                           pb::BackupPartition* partition) {
+  return PartitionCopy(leader, cut, live, writer, partition).Run();
 }
 
 }  // namespace quorate

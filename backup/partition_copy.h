@@ -8,7 +8,6 @@
 
 #include "absl/status/status.h"
 #include "backup/backup_writer.h"
-#include "backup/bug_switches.h"
 #include "client/broker_channel.h"
 
 namespace quorate {
@@ -17,6 +16,6 @@ namespace quorate {
 // ERRORS: kAborted if a new cut is needed; the fetch's; the writer's.
 absl::Status CopyPartition(BrokerChannel& leader, const pb::PartitionCut& cut,
                            const Incarnations& live, BackupWriter* writer,
-                           pb::BackupPartition* partition, const BackupBugSwitches& bugs = {});
+                           pb::BackupPartition* partition);
 
 }  // namespace quorate

@@ -8,6 +8,7 @@
 
 #include "base/check.h"
 #include "base/event_loop.h"
+#include "base/fault_point.h"
 #include "base/status_macros.h"
 #include "broker/control/isr_channel.h"
 #include "broker/disk_teller.h"
@@ -21,20 +22,10 @@
 #include "proto/quorate/controller.pb.h"
 
 namespace quorate {
-namespace {
-
-BrokerOptions WithBugs(BrokerOptions options, const BrokerBugSwitches& bugs) {
-  options.replicas.bugs = bugs.replicas;
-  options.groups.log.bugs = bugs.coordinators;
-  options.transactions.bugs = bugs.transactions;
-  return options;
-}
-
-}  // namespace
 
 Broker::Broker(BrokerEnv env, BrokerOptions options)
     : env_(std::move(env)),
-      options_(WithBugs(std::move(options), env_.bugs)),
+      options_(std::move(options)),
       config_(options_.broker),
       images_(env_.loop),
       links_{{env_.loop, env_.network, &images_, std::chrono::seconds(3)},
@@ -67,7 +58,7 @@ Broker::Broker(BrokerEnv env, BrokerOptions options)
   }
   registry_.connected().disconnect = std::bind_front(&BrokerListeners::Disconnect, &listeners_);
   registry_.SetAuthorizer(&security_.authorizer());
-  registry_.SetQuotas(&listeners_.quotas(), env_.bugs.requests.throttle_followers);
+  registry_.SetQuotas(&listeners_.quotas());
   ServeAll(registry_, {env_.loop,
                        &config_,
                        &images_,
@@ -89,7 +80,6 @@ Broker::Broker(BrokerEnv env, BrokerOptions options)
                        &env_.on_offset_change,
                        env_.answers,
                        &links_.admin,
-                       &env_.bugs.requests,
                        &coordinators_->schemas(),
                        &coordinators_->types().share_state(),
                        &coordinators_->types().shares(),
@@ -127,7 +117,7 @@ ReplicaManagerEnv Broker::MakeReplicaEnv() {
     coordinators_->hanging().OnLeadership(id);
   };
   replica_env.is_confirmed = [this] { return !stopping_ && lifecycle_->lease().IsHeld(); };
-  if (!env_.bugs.ack_without_lease) {  // No partition leads before there is a lifecycle.
+  if (!MUTANT("ack-without-lease")) {  // No partition leads before there is a lifecycle.
     // A broker that shuts down has given its lease up, and only its followers can acknowledge.
     replica_env.holds_lease = [this] { return !stopping_ && lifecycle_->lease().MayAcknowledge(); };
     replica_env.await_lease = [this](Task task) {
@@ -138,7 +128,7 @@ ReplicaManagerEnv Broker::MakeReplicaEnv() {
 }
 
 LeaseSetup Broker::MakeLeaseSetup() const {
-  EventLoop* const loop = env_.bugs.renew_lease_on_data_loop ? nullptr : env_.lease_loop;
+  EventLoop* const loop = MUTANT("renew-lease-on-data-loop") ? nullptr : env_.lease_loop;
   return {config_.session_timeout,
           {loop, env_.rpc, env_.stalls, config_.cluster_id, config_.node_id,
            config_.heartbeat_interval}};

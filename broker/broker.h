@@ -29,7 +29,6 @@
 #include "broker/broker_listeners.h"
 #include "broker/broker_options.h"
 #include "broker/broker_security.h"
-#include "broker/bug_switches.h"
 #include "broker/control/broker_lifecycle.h"
 #include "broker/control/calling_broker.h"
 #include "broker/control/controller_channel.h"
@@ -112,7 +111,6 @@ struct BrokerEnv {
   std::function<BrokerOptions(const MetadataImage& image)> options_in;
   // What people's tools ask this node; null: it tells nothing.
   NodeAnswers* answers = nullptr;
-  BrokerBugSwitches bugs;
 };
 
 class Broker final : public ImagePublisher, private BrokerLifecycle::Observer {

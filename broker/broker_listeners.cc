@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_replace.h"
 #include "base/check.h"
+#include "base/fault_point.h"
 #include "base/status_macros.h"
 #include "broker/broker.h"
 #include "broker/quota/quota_meter.h"
@@ -90,7 +91,6 @@ absl::Status BrokerListeners::Bind() {
     options.name = listener.name;
     options.bind = listener.bind;
     options.limits = LimitsOf(config_);
-    options.limits.bugs = env_.bugs.connections;
     options.max_connections = std::min(config_.max_connections, listener.max_connections);
     options.max_connections_per_host = config_.max_connections_per_ip;
     options.per_host = per_host;
@@ -127,7 +127,7 @@ absl::Status BrokerListeners::Bind() {
   internal.limits.max_outstanding_requests = 1 << 16;
   if (config_.internal_tls) internal.limits.max_stranger = kAuthenticationTimeout;
   RequestMemory* const memory =
-      env_.bugs.followers_share_memory ? &produce_memory_ : &replication_memory_;
+      MUTANT("followers-share-memory") ? &produce_memory_ : &replication_memory_;
   replication_listener_ =
       std::make_unique<KafkaListener>(env_.loop, env_.network, internal, memory, handler_);
   absl::Status started = replication_listener_->Start();

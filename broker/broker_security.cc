@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "absl/strings/escaping.h"
+#include "base/fault_point.h"
 #include "broker/broker.h"
 #include "broker/mistaken_authorizer.h"
 
@@ -11,9 +12,9 @@ namespace quorate {
 namespace {
 
 std::unique_ptr<Authorizer> NewAuthorizer(const AuthorizerSettings& settings,
-                                          const AclBugSwitches& bugs, const ImageView* images,
-                                          Audit* audit) {
-  if (bugs.any()) return std::make_unique<MistakenAuthorizer>(settings, bugs, images);
+                                          const ImageView* images, Audit* audit) {
+  if (MistakenAuthorizer::IsEnabled())
+    return std::make_unique<MistakenAuthorizer>(settings, images);
   return std::make_unique<Authorizer>(settings, audit);
 }
 
@@ -32,13 +33,12 @@ Logins::Env LoginsEnv(const BrokerEnv& broker, const BrokerConfig& config, const
     }
     return nullptr;
   };
-  env.find_token = [tokens, loop = broker.loop,
-                    accepts_expired = broker.bugs.requests.accept_expired_tokens](
-                       std::string_view id) -> std::optional<TokenCredential> {
+  env.find_token = [tokens,
+                    loop = broker.loop](std::string_view id) -> std::optional<TokenCredential> {
     const auto found = tokens->all().find(id);
     if (found == tokens->all().end()) return std::nullopt;
     Millis left(found->second.expiry_ms() - loop->clock().WallNow());
-    if (accepts_expired) left = std::max(left, Millis(1000));
+    if (MUTANT("accept-expired-tokens")) left = std::max(left, Millis(1000));
     if (left <= Millis(0)) return std::nullopt;
     return TokenCredential{found->second.owner(), absl::Base64Escape(tokens->HmacOf(id)),
                            std::min<Millis>(left, std::chrono::years(100))};
@@ -53,7 +53,7 @@ Logins::Env LoginsEnv(const BrokerEnv& broker, const BrokerConfig& config, const
 BrokerSecurity::BrokerSecurity(const BrokerEnv& env, const BrokerConfig& config,
                                const ImageView* images)
     : audit_(env.loop),
-      authorizer_(NewAuthorizer(config.authorizer, env.bugs.acls, images, &audit_)),
+      authorizer_(NewAuthorizer(config.authorizer, images, &audit_)),
       tokens_(config.token_secret_key),
       logins_(LoginsEnv(env, config, images, &tokens_, &audit_)) {}
 

@@ -23,7 +23,7 @@ Coordinators::Coordinators(const BrokerEnv& env, const BrokerOptions& options,
       // A replica that takes longer leaves the ISR.
       marker_writer_(env.loop, images, replicas, &groups_,
                      std::max(options.offsets_commit_timeout, options.replicas.replica_lag_max)),
-      owed_markers_({env.loop, channel, &marker_writer_, caller, env.bugs.transactions}),
+      owed_markers_({env.loop, channel, &marker_writer_, caller}),
       marker_sender_({env.loop, images, &marker_links_, &marker_writer_, caller.node_id,
                       caller.epoch, &owed_markers_}),
       transactions_log_(env.loop, env.pool, replicas, std::string(kTransactionTopic),
@@ -34,14 +34,14 @@ Coordinators::Coordinators(const BrokerEnv& env, const BrokerOptions& options,
       hanging_({env.loop, images, replicas, &query_links_, &transactions_, &marker_writer_,
                 caller.node_id}),
       gate_({env.loop, images, replicas, &query_links_, &transactions_, caller.node_id,
-             [this](const TopicPartition& id) { hanging_.Watch(id); }, env.bugs.transactions,
+             [this](const TopicPartition& id) { hanging_.Watch(id); },
              [this](const TopicPartition& id, ProducerId producer) {
                hanging_.Abort(id, producer);
              }}),
-      schemas_(SchemaService::Create(
-          {env.loop, env.pool, env.network, images, channel, replicas, authorizer, caller,
-           options.claims_schemas_topic, options.groups.topic_replication_factor,
-           options.offsets_commit_timeout, env.bugs.schemas, std::move(holds_lease)})) {
+      schemas_(SchemaService::Create({env.loop, env.pool, env.network, images, channel, replicas,
+                                      authorizer, caller, options.claims_schemas_topic,
+                                      options.groups.topic_replication_factor,
+                                      options.offsets_commit_timeout, std::move(holds_lease)})) {
   marker_links_.BackOffUpTo(8);
   query_links_.BackOffUpTo(8);
 }

@@ -13,7 +13,7 @@ GroupTypes::GroupTypes(const BrokerEnv& env, const BrokerOptions& options, Image
     : state_log_(env.loop, env.pool, replicas, std::string(kShareStateTopic),
                  options.share_state.write_timeout),
       history_links_(env.loop, env.network, images, options.share_state.write_timeout / 2),
-      share_state_({env.loop, &state_log_, images, env.bugs.coordinators,
+      share_state_({env.loop, &state_log_, images,
                     std::bind_front(&ReadLogHistory, &history_links_, options.broker.node_id)},
                    options.share_state),
       links_(env.loop, env.network, images,
@@ -26,7 +26,7 @@ GroupTypes::GroupTypes(const BrokerEnv& env, const BrokerOptions& options, Image
               }}),
       shares_(groups->writer(), &store_, options.shares),
       share_fetches_({env.loop, images, replicas, &store_, options.broker.node_id, options.shares,
-                      env.on_group_event, env.bugs.coordinators}),
+                      env.on_group_event}),
       streams_(groups->writer(), options.streams) {
   groups->AddService(&shares_);
   groups->AddService(&streams_);

@@ -12,7 +12,6 @@
 
 #include "base/clock.h"
 #include "base/ids.h"
-#include "controller/bug_switches.h"
 #include "metadata/config/config_table.h"
 #include "metadata/metadata_image.h"
 #include "security/login/scram_user.h"
@@ -82,7 +81,6 @@ struct ControllerConfig {
   ConfigMap static_broker;
   // The table of brokers' settings; lives as long as the program.
   const ConfigTable* settings = &ConfigTable::OfTopics();
-  ControllerBugSwitches bugs;  // tests only
 };
 
 }  // namespace quorate

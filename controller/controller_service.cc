@@ -48,9 +48,10 @@ void SetLogIndex(Response* response, LogIndex index) {
 
 // Scenarios B6 and F4.
 template <typename Response>
-bool AnswersTooEarly(const ControllerBugSwitches& bugs) {
-  return (bugs.answer_isr_before_commit && std::is_same_v<Response, pb::AlterPartitionResponse>) ||
-         (bugs.answer_producer_ids_before_commit &&
+bool AnswersTooEarly() {
+  return (MUTANT("answer-isr-before-commit") &&
+          std::is_same_v<Response, pb::AlterPartitionResponse>) ||
+         (MUTANT("answer-producer-ids-before-commit") &&
           std::is_same_v<Response, pb::AllocateProducerIdsResponse>);
 }
 
@@ -115,7 +116,7 @@ void ControllerService::CommitAndReply(ChangeSet changes, const Cause& cause, bo
                                        std::unique_ptr<Response> response,
                                        std::unique_ptr<RpcCall> call) {
   if (validate_only) return Reply(*call, std::move(*response));
-  if (AnswersTooEarly<Response>(c_.config_.bugs)) {
+  if (AnswersTooEarly<Response>()) {
     SetLogIndex(response.get(), c_.quorum_->log_end_index());
     Reply(*call, std::move(*response));
     c_.writes_.Commit(std::move(changes), cause, [](absl::StatusOr<LogIndex>) {});

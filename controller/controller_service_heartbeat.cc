@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/event_loop.h"
+#include "base/fault_point.h"
 #include "controller/cause_text.h"
 #include "controller/controller_service.h"
 #include "controller/directory_choice.h"
@@ -81,7 +82,7 @@ pb::HeartbeatResponse ControllerService::ResponseTo(const pb::HeartbeatRequest& 
   if (const std::optional<ClusterClock::Reading> time = c_.clock_->Read()) {
     response.mutable_cluster_time()->set_era(time->era);
     response.mutable_cluster_time()->set_time_ms(
-        c_.config_.bugs.leave_clocks_alone ? request.machine_time_ms() : time->time);
+        MUTANT("leave-clocks-alone") ? request.machine_time_ms() : time->time);
   }
   return response;
 }

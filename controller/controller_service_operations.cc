@@ -93,7 +93,7 @@ ControllerService::Outcome ControllerService::AllocateProducerIds(
   const int32_t count =
       BUGGIFY("controller.producer_id_block_1", 0.9) ? 1 : c_.config_.producer_id_block;
   ProducerId first = changes->image().next_producer_id();
-  if (!c_.config_.bugs.answer_producer_ids_before_commit && !c_.config_.bugs.reuse_producer_ids) {
+  if (!MUTANT("answer-producer-ids-before-commit") && !MUTANT("reuse-producer-ids")) {
     first = FirstFreeProducerId(first, c_.clock_->WallNow(), c_.random_);
   }
   c_.cluster_.AllocateProducerIds(request.caller(), first, count, changes);

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/fault_point.h"
 #include "controller/candidates.h"
 #include "metadata/entry_records.h"
 #include "metadata/partition_health.h"
@@ -33,7 +34,7 @@ void SettleElr(const ReplicaList& before, const ReplicaList& lost, const Electio
   if (next->isr.size() < needed) {
     for (NodeId id : next->replicas) {
       if (Contains(next->isr, id)) continue;
-      if (Contains(before, id) && !Contains(lost, id) && !rules.forget_eligible_replicas) {
+      if (Contains(before, id) && !Contains(lost, id) && !MUTANT("forget-eligible-replicas")) {
         elr.push_back(id);
       } else if (Contains(before, id) || Contains(next->last_known_elr, id)) {
         last_known.push_back(id);
@@ -100,7 +101,7 @@ void SetReplicas(ReplicaList replicas, const std::map<NodeId, Uuid>& others,
 bool MayEndMove(const PartitionState& partition, const ElectionRules& rules,
                 const CanLead& can_lead) {
   const PartitionMove& move = partition.move;
-  if (move.empty() || rules.end_moves_early) return !move.empty();
+  if (move.empty() || MUTANT("end-moves-early")) return !move.empty();
   const ReplicaList target = partition.Target();
   const auto is_ready = [&](NodeId id) { return Contains(partition.isr, id) && can_lead(id); };
   const auto ready = static_cast<size_t>(std::count_if(target.begin(), target.end(), is_ready));

@@ -41,10 +41,6 @@ struct ElectionRules {
   bool compare_logs = false;     // an unclean election asks the replicas (log_election.h)
   bool note_diverged = false;    // fills PartitionRecovery::diverged
   bool keep_candidates = false;  // see candidates.h
-  // Simulated mistakes (ControllerBugSwitches).
-  bool forget_eligible_replicas = false;
-  bool end_moves_early = false;
-  bool elect_first_reporter = false;
 };
 
 // True if this replica may lead and be in an ISR: its broker is registered, not fenced, not

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "base/check.h"
+#include "base/fault_point.h"
 #include "metadata/partition_recovery.h"
 #include "proto/quorate/controller.pb.h"
 #include "proto/quorate/log_reports.pb.h"
@@ -99,7 +100,7 @@ void LogElection::MaybeElect(const TopicPartition& tp, const PartitionState& sta
   reports.reserve(state.replicas.size());
   for (const NodeId id : state.replicas) reports.push_back(report_of(id));
   const ElectionRules rules = replication_.RulesFor(image, image.FindTopic(tp.topic_id)->name);
-  const bool allows_unclean = round.allows_unclean || rules.elect_first_reporter ||
+  const bool allows_unclean = round.allows_unclean || MUTANT("elect-first-reporter") ||
                               (rules.unclean && !replication_.AwaitsCandidate(image, state));
   const std::optional<LeaderChoice> choice = ChooseLeader(state, reports, allows_unclean);
   if (!choice) return;

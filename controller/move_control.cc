@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "base/fault_point.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "controller/balance.h"
@@ -110,7 +111,7 @@ void MoveControl::Activate(LogIndex index) {
 
 bool MoveControl::IsLate(const TopicPartition& tp, const pb::MovePartitionsRequest& request) const {
   const auto last = reassigned_at_.find(tp);
-  return request.has_log_index() && !config_.bugs.accept_late_reassignments &&
+  return request.has_log_index() && !MUTANT("accept-late-reassignments") &&
          LogIndex(request.log_index()) <
              (last == reassigned_at_.end() ? active_since_ : last->second);
 }
@@ -134,7 +135,7 @@ absl::Status MoveControl::MoveOne(const TopicPartition& tp,
   target.bytes_per_second = std::max<int64_t>(request.bytes_per_second(), 0);
   if (!asked.has_target()) {
     if (old->move.empty()) return KafkaStatus(KafkaError::kNoReassignmentInProgress);
-    target.replicas = config_.bugs.keep_cancelled_replicas ? old->replicas : old->Original();
+    target.replicas = MUTANT("keep-cancelled-replicas") ? old->replicas : old->Original();
     return Begin(tp, std::move(target), choice, changes);
   }
   Q_ASSIGN_OR_RETURN(target.replicas, ParseTarget(changes->image(), *old, asked.target()));

@@ -52,9 +52,9 @@ QuorumController::QuorumController(ControllerConfig config, EventLoop* loop, Ran
           &config_, &writes_.lookup(),
           [this](NodeId broker) { return leases_.IsResponsive(broker); },
           [this](NodeId broker) { return awaited_.IsAwaited(broker); }, &reports_,
-          config_.bugs.skip_handovers ? nullptr : &handovers_),
+          MUTANT("skip-handovers") ? nullptr : &handovers_),
       deleted_topics_(&config_, &replication_, quorum, clock),
-      time_(clock, &config_.bugs),
+      time_(clock),
       cluster_(&config_, &replication_),
       topics_(&config_, random, quorum, &deleted_topics_, &writes_.lookup(), &reports_),
       configs_(&config_, &replication_),
@@ -241,7 +241,7 @@ void QuorumController::OnBrokerLost(NodeId id, BrokerEpoch epoch, BrokerLeases::
 
 void QuorumController::ProbeBroker(NodeId id, std::function<void(bool has_ended)> done) {
   const BrokerImage* const broker = speculative().FindBroker(id);
-  if (broker == nullptr || !broker->IsActive() || config_.bugs.fence_without_probe) {
+  if (broker == nullptr || !broker->IsActive() || MUTANT("fence-without-probe")) {
     return done(true);
   }
   // The kernel accepts the connection for a process that is paused or waits for its disk.

@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/check.h"
+#include "base/fault_point.h"
 #include "base/status_macros.h"
 #include "controller/broker_reports.h"
 #include "controller/directory_choice.h"
@@ -24,22 +25,22 @@ using kafka::KafkaStatus;
 
 // A member of a proposed ISR must be a live registration, and the very one the leader means.
 absl::Status CheckMember(const MetadataImage& image, const PartitionState& state, NodeId id,
-                         int64_t epoch, const ControllerBugSwitches& bugs) {
+                         int64_t epoch) {
   const auto ineligible = [&](const std::string& why) {
     return KafkaStatus(KafkaError::kIneligibleReplica,
                        absl::StrFormat("broker %d cannot be in the ISR: %s", id.value(), why));
   };
   const BrokerImage* broker = image.FindBroker(id);
   if (broker == nullptr) return ineligible("it is not registered");
-  if (broker->fenced && !bugs.admit_fenced_members) return ineligible("it is fenced");
-  if (broker->in_controlled_shutdown && !bugs.admit_fenced_members)
+  if (broker->fenced && !MUTANT("admit-fenced-members")) return ineligible("it is fenced");
+  if (broker->in_controlled_shutdown && !MUTANT("admit-fenced-members"))
     return ineligible("it is shutting down");
   if (broker->HasFailed(state.DirectoryOf(id))) return ineligible("its log directory has failed");
   if (epoch < 0) {
     if (Contains(state.isr, id)) return absl::OkStatus();
     return ineligible("a new member needs the broker epoch it fetched with");
   }
-  if (broker->epoch != BrokerEpoch(epoch) && !bugs.ignore_broker_epochs) {
+  if (broker->epoch != BrokerEpoch(epoch) && !MUTANT("ignore-broker-epochs")) {
     return ineligible(absl::StrFormat("it fetched with broker epoch %d and now has %d", epoch,
                                       broker->epoch.value()));
   }
@@ -119,13 +120,10 @@ ElectionRules ReplicationControl::RulesFor(const MetadataImage& image,
   const TopicConfigKey& key = *FindTopicConfigKey("unclean.leader.election.enable");
   const std::string unclean =
       ResolveTopicConfigKey(image, topic, kNoNode, config_.static_broker, key).value;
-  rules.forget_eligible_replicas = config_.bugs.forget_eligible_replicas;
   // Brokers of earlier versions report no logs.
-  rules.compare_logs = KnowsMoves(image) && !config_.bugs.elect_without_logs;
+  rules.compare_logs = KnowsMoves(image) && !MUTANT("elect-without-logs");
   rules.note_diverged = !KnowsQuarantine(image);
-  rules.keep_candidates = KnowsCandidates(image) && !config_.bugs.elect_last_registered;
-  rules.elect_first_reporter = config_.bugs.elect_first_reporter;
-  rules.end_moves_early = config_.bugs.end_moves_early;
+  rules.keep_candidates = KnowsCandidates(image) && !MUTANT("elect-last-registered");
   rules.unclean = !unclean.empty() && (unclean[0] == 't' || unclean[0] == 'T');
   cached_ = {topic, image.brokers(), image.configs(), image.entries(), rules};
   return rules;
@@ -322,8 +320,8 @@ absl::Status ReplicationControl::CheckProposal(
     return KafkaStatus(KafkaError::kInvalidRequest, "a recovering leader is alone in the ISR");
   }
   for (const auto& member : proposal.new_isr()) {
-    Q_RETURN_IF_ERROR(CheckMember(image, *state, NodeId(member.broker_id()), member.broker_epoch(),
-                                  config_.bugs));
+    Q_RETURN_IF_ERROR(
+        CheckMember(image, *state, NodeId(member.broker_id()), member.broker_epoch()));
   }
   for (const NodeId id : Without(isr, state->isr)) {
     if (reports_ != nullptr && reports_->IsStalled(id, state->DirectoryOf(id)))

@@ -4,6 +4,7 @@
 #include <functional>
 #include <vector>
 
+#include "base/fault_point.h"
 #include "controller/broker_reports.h"
 #include "controller/replication_control.h"
 #include "metadata/partition_health.h"
@@ -94,7 +95,7 @@ PartitionChange ReplicationControl::ChangeForPlace(
     change.lost = {broker};
     change.lost_all = true;
   } else if (WasAbsentAtStart(reporter, state) && !Contains(state.isr, broker) &&
-             Contains(IntactCandidates(state), broker) && !config_.bugs.trust_moved_logs) {
+             Contains(IntactCandidates(state), broker) && !MUTANT("begin-anew-at-once")) {
     // An operator has moved the log off a disk that is gone. Nothing shows that it is complete.
     change.is_in_doubt = !HasOtherCompleteReplica(image, state, broker);
     if (!change.is_in_doubt) change.lost = {broker};
@@ -124,7 +125,7 @@ void ReplicationControl::RemoveStalled(NodeId broker, ChangeSet* changes) const 
 }
 
 void ReplicationControl::Reinstate(NodeId broker, const Disks& disks, ChangeSet* changes) const {
-  if (config_.bugs.distrust_for_good) return;
+  if (MUTANT("distrust-for-good")) return;
   const auto visit = [this, broker, disks](const TopicPartition& tp, const PartitionState& old,
                                            ChangeSet* slice) {
     const Disks::Found* const disk = disks.RightDiskOf(broker, old);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/fault_point.h"
 #include "metadata/cluster_time.h"
 #include "proto/quorate/controller.pb.h"
 
@@ -116,7 +117,7 @@ std::optional<ClusterEra> TimeControl::Judge(const MetadataImage& committed, Mil
     const bool most = 2 * shown.size() > committed.brokers().size();
     const std::optional<WallMillis> to = NextTime(shown, from, running.has_value(), most);
     if (!to) return std::nullopt;
-    if (bugs_.forget_jumps) {
+    if (MUTANT("forget-jumps")) {
       clock_.Learn({era.number, *to}, Micros(0));
       return std::nullopt;
     }

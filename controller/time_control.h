@@ -27,7 +27,6 @@
 #include "base/clock.h"
 #include "base/cluster_clock.h"
 #include "base/ids.h"
-#include "controller/bug_switches.h"
 #include "metadata/metadata_image.h"
 
 namespace quorate {
@@ -52,9 +51,8 @@ class TimeControl {
   // How long after its last message a broker's clock is forgotten.
   static constexpr Micros kMemory = std::chrono::minutes(1);
 
-  // `clock`, the node's, and `bugs` outlive this.
-  TimeControl(ClusterClock* clock, const ControllerBugSwitches* bugs)
-      : clock_(*clock), bugs_(*bugs) {}
+  // `clock`, the node's, outlives this.
+  explicit TimeControl(ClusterClock* clock) : clock_(*clock) {}
 
   // This controller becomes active.
   void Begin();
@@ -83,7 +81,6 @@ class TimeControl {
   void Follow(const ClusterClock::Reading& running, WallMillis time);
 
   ClusterClock& clock_;
-  const ControllerBugSwitches& bugs_;
   MonoTime began_;
   MonoTime followed_;  // when the clock was last set
   std::map<NodeId, Voice> voices_;

@@ -38,7 +38,7 @@ class TimeControlTest : public ::testing::Test {
   void StartController() {
     clock = std::make_unique<ClusterClock>(&machine);
     clock->Follow(era);
-    control = std::make_unique<TimeControl>(clock.get(), &bugs);
+    control = std::make_unique<TimeControl>(clock.get());
     control->Begin();
   }
   // Broker `id`, whose clock is `ahead`, reckons the cluster's time as `time`, if it does.
@@ -78,7 +78,6 @@ class TimeControlTest : public ::testing::Test {
   // What the cluster stamped `ago` is taken to be that old.
   WallMillis AgeOf(WallMillis written) const { return AgeNow(*clock).For(written) - written; }
 
-  ControllerBugSwitches bugs;
   int brokers = 3;
   PassingTime machine;
   ClusterEra era;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "base/fault_point.h"
 #include "base/metadata_topic.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
@@ -199,9 +200,8 @@ absl::Status TopicControl::CreateOne(const pb::CreateTopicsRequest_Topic& topic,
                                      Collisions* collisions, ChangeSet* changes,
                                      pb::CreateTopicsResponse_Topic* out) {
   const MetadataImage& image = changes->image();
-  const bool believed =
-      (config_.bugs.accept_metadata_logs_name && topic.name() == kMetadataTopic) ||
-      (config_.bugs.accept_long_names && topic.name().size() > 249);
+  const bool believed = (MUTANT("accept-metadata-logs-name") && topic.name() == kMetadataTopic) ||
+                        (MUTANT("accept-long-names") && topic.name().size() > 249);
   if (!believed) Q_RETURN_IF_ERROR(ValidateTopicName(topic.name()));
   if (image.FindTopicByName(topic.name()) != nullptr) {
     return KafkaStatus(KafkaError::kTopicAlreadyExists,

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/byte_order.h"
+#include "base/fault_point.h"
 #include "base/status_macros.h"
 #include "metadata/entry_records.h"
 #include "metadata/image_loader.h"
@@ -173,8 +174,7 @@ absl::StatusOr<std::optional<StoredPosition>> ReadPosition(StateStore& store) {
   return StoredPosition{std::string(lines[1]), LogIndex(index), Term(term), std::string(lines[4])};
 }
 
-absl::StatusOr<MetadataImage> ReadImage(StateStore& store, const StoredPosition& position,
-                                        bool trust) {
+absl::StatusOr<MetadataImage> ReadImage(StateStore& store, const StoredPosition& position) {
   ImageBuilder builder(position.index, position.term);
   absl::Status added;
   Q_RETURN_IF_ERROR(store.Scan("", [&](std::string_view key, std::string_view value) {
@@ -183,7 +183,7 @@ absl::StatusOr<MetadataImage> ReadImage(StateStore& store, const StoredPosition&
   }));
   if (!added.ok()) return absl::FailedPreconditionError(added.message());
   MetadataImage image = std::move(builder).Take();
-  if (image.hash().ToString() != position.hash && !trust) {
+  if (image.hash().ToString() != position.hash && !MUTANT("store-index-before-image")) {
     return absl::FailedPreconditionError(
         absl::StrFormat("the stored image at index %d has the hash %s, it should be %s",
                         position.index.value(), image.hash().ToString(), position.hash));

@@ -45,9 +45,8 @@ absl::StatusOr<std::optional<StoredPosition>> ReadPosition(StateStore& store);
 
 // The image that is stored at `position`.
 // ERRORS: as StateStore; kFailedPrecondition if the hash of the entries is not the one in
-// `position`. `trust`: the hash is not compared, as a simulated mistake.
-absl::StatusOr<MetadataImage> ReadImage(StateStore& store, const StoredPosition& position,
-                                        bool trust = false);
+// `position`.
+absl::StatusOr<MetadataImage> ReadImage(StateStore& store, const StoredPosition& position);
 
 // Stores the whole `image` in several batches, with the position in the last one.
 // REQUIRES: the store is empty. ERRORS: as StateStore; the store then holds no image.

@@ -237,8 +237,6 @@ Node::~Node() = default;
 absl::Status Node::StartControl() {
   RaftConfig raft_config = MakeRaftConfig(config_, identity_);
   raft_config.on_fatal = seams_.on_fatal;
-  raft_config.bugs = seams_.raft_bugs;
-  raft_config.storage_bugs = seams_.broker_bugs.replicas.storage;
   raft_config.metadata_level_needed = [this] {
     return bridge_ == nullptr ? 0 : FeatureLevel(bridge_->applied(), kMetadataLevelFeature, 0);
   };
@@ -253,7 +251,6 @@ absl::Status Node::StartControl() {
   store.directory = config_.metadata_log_dir + "/" + std::string(kImageStoreName);
   store.cluster_id = identity_.cluster_id;
   store.delay = seams_.image_store_delay;
-  store.index_before_image = seams_.controller_bugs.store_index_before_image;
   image_store_ = std::make_unique<ImageStore>(
       ImageStoreEnv{seams_.control_loop, seams_.pool, seams_.files, seams_.state_stores}, store);
   const ImagePtr stored = image_store_->Load(
@@ -273,7 +270,6 @@ absl::Status Node::StartControl() {
     controller_acls_ =
         std::make_unique<ControllerAcls>(MakeAuthorizerSettings(config_), &controller);
     bridge_->AddPublisher(controller_acls_.get());
-    controller.bugs = seams_.controller_bugs;
     Q_ASSIGN_OR_RETURN(controller.first_users,
                        FirstUsersLeft(*seams_.files, config_.metadata_log_dir, stored.get()));
     bridge_->StartController(controller, seams_.control_loop, seams_.control_random, raft_.get(),
@@ -364,7 +360,6 @@ void Node::MakeBroker() {
     return MakeBrokerOptions(WithDynamicSettings(config_, image), identity_);
   };
   StartTelling(&env);
-  env.bugs = seams_.broker_bugs;
   broker_ = std::make_unique<Broker>(std::move(env), MakeBrokerOptions(config_, identity_));
   bridge_->SetBroker(broker_.get());
 }

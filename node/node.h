@@ -31,15 +31,12 @@
 #include "base/state_store.h"
 #include "base/task.h"
 #include "broker/auth/key_sets.h"
-#include "broker/bug_switches.h"
 #include "broker/control/node_answers.h"
 #include "broker/control/stall_meter.h"
 #include "broker/net/streams/stream_loops.h"
-#include "controller/bug_switches.h"
 #include "node/config/server_config.h"
 #include "node/disk_report.h"
 #include "node/node_directory.h"
-#include "raft/core/bug_switches.h"
 #include "security/keys/shown_certificate.h"
 
 namespace quorate {
@@ -106,10 +103,6 @@ struct NodeSeams {
   std::function<void()> on_ready;
   // Hears of all metadata, on the control loop. May be null.
   ImagePublisher* image_follower = nullptr;
-  // For simulated mistakes only.
-  raft::BugSwitches raft_bugs;
-  BrokerBugSwitches broker_bugs;
-  ControllerBugSwitches controller_bugs;
 };
 
 class Node {
@@ -180,7 +173,7 @@ class Node {
   std::unique_ptr<Incidents> incidents_;
   std::unique_ptr<NodeAnswers> answers_;
   KeySets key_sets_{seams_.data_loop, seams_.key_set_source};
-  StreamLoops stream_loops_{seams_.data_loop, seams_.streams, seams_.broker_bugs.connections};
+  StreamLoops stream_loops_{seams_.data_loop, seams_.streams};
   std::unique_ptr<Broker> broker_;
 };
 

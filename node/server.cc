@@ -203,8 +203,7 @@ class Server {
   // `switches` may be null.
   Server(const ServerConfig& config, const ThreadCounts& threads, NodeCertificates& certificates,
          FileCache& files, SyncWatch& syncs, const NodeIdentity& identity,
-         const ConsoleOptions& console, const SimulatedMistakes& mistakes, StopSignal& stop,
-         const ChaosSwitches* switches)
+         const ConsoleOptions& console, StopSignal& stop, const ChaosSwitches* switches)
       : clocks_(switches),
         control_("control", &clocks_.cluster),
         data_(kDataThread, &clocks_.cluster),
@@ -259,7 +258,7 @@ class Server {
         ports_{ControllerPort(ControllerPortOptions(config, identity, http_.loop(),
                                                     rpc_client_.get(), &console_)),
                nullptr},
-        node_(Seams(certificates, files, mistakes, stop, switches != nullptr), config, identity) {
+        node_(Seams(certificates, files, stop, switches != nullptr), config, identity) {
     for (const auto& [directory, note] : identity.notes) disks_.ids[directory] = note.directory_id;
     for (const std::string& directory : identity.hanging) disks_.watchdog.MarkGivenUp(directory);
     syncs.Observe(Micros(0), [this](const std::string& path, Micros span) {
@@ -350,12 +349,9 @@ class Server {
     return Explain("quorate.http.listener", served);
   }
 
-  NodeSeams Seams(NodeCertificates& certificates, FileCache& files,
-                  const SimulatedMistakes& mistakes, StopSignal& stop, bool suffers) {
+  NodeSeams Seams(NodeCertificates& certificates, FileCache& files, StopSignal& stop,
+                  bool suffers) {
     NodeSeams seams;
-    seams.raft_bugs = mistakes.raft;
-    seams.broker_bugs = mistakes.broker;
-    seams.controller_bugs = mistakes.controller;
     seams.control_loop = control_.loop();
     seams.data_loop = data_.loop();
     seams.lease_loop = lease_.loop();
@@ -495,8 +491,7 @@ void StopServer(Server& server, const ProcessLimits& limits, const absl::Status&
 
 }  // namespace
 
-absl::Status RunServer(ServerConfig config, std::string_view version,
-                       const SimulatedMistakes& mistakes) {
+absl::Status RunServer(ServerConfig config, std::string_view version) {
   StopSignal stop(StopSignal::Kind::kProcess);
   const PosixClock clock;
   SyncWatch syncs(&clock);
@@ -541,7 +536,7 @@ absl::Status RunServer(ServerConfig config, std::string_view version,
   const ConsoleOptions console{config.node_id, config.is_broker,
                                MakeControllerConfig(config, identity).static_broker,
                                std::string(version)};
-  Server server(config, threads, *certificates, served, syncs, identity, console, mistakes, stop,
+  Server server(config, threads, *certificates, served, syncs, identity, console, stop,
                 switches.get());
   Q_RETURN_IF_ERROR(server.Start(config));
   starting.reset();

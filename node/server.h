@@ -4,26 +4,15 @@
 #include <string_view>
 
 #include "absl/status/status.h"
-#include "broker/bug_switches.h"
-#include "controller/bug_switches.h"
 #include "node/config/server_config.h"
-#include "raft/core/bug_switches.h"
 
 namespace quorate {
-
-// For servers that tests build, to show that they are found out; a real one makes none.
-struct SimulatedMistakes {
-  raft::BugSwitches raft;
-  BrokerBugSwitches broker;
-  ControllerBugSwitches controller;
-};
 
 // Runs a node on the real world until SIGINT or SIGTERM, then shuts it down in order. The
 // composition root of the server: makes threads, clocks, sockets.
 // Ends the process with exit code 1 when the disk or the metadata cannot be trusted any more: a
 // failed fsync, one that does not return, a damaged log. `version`: of the binary, for people.
 // ERRORS: why it did not start or stop.
-absl::Status RunServer(ServerConfig config, std::string_view version,
-                       const SimulatedMistakes& mistakes = {});
+absl::Status RunServer(ServerConfig config, std::string_view version);
 
 }  // namespace quorate

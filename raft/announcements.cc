@@ -100,10 +100,10 @@ bool Announcements::TellCommitted() {
 }
 
 bool Announcements::TellActive() {
-  const bool active = core_.is_active_leader() && !steps_->state().persisting &&
-                      (delivered_ > core_.leader_state()->term_start() ||
-                       config_.bugs.active_before_first_commit) &&
-                      active_ != core_.term();
+  const bool active =
+      core_.is_active_leader() && !steps_->state().persisting &&
+      (delivered_ > core_.leader_state()->term_start() || MUTANT("active-before-first-commit")) &&
+      active_ != core_.term();
   if (!active) return false;
   active_ = core_.term();
   return ToAll([term = *active_](MetadataListener* to) { to->OnBecomeActive(term); });

@@ -29,11 +29,10 @@ class Announcements {
  public:
   // All arguments outlive this object. `newest`: the state of the newest snapshot, after which the
   // log continues, or null. Delivered bytes count towards the next snapshot of `taker`.
-  Announcements(const RaftConfig& config, const RaftEnvironment& environment,
-                const raft::RaftCore& core, const Log& log, StepQueue* steps, SnapshotTaker* taker,
+  Announcements(const RaftEnvironment& environment, const raft::RaftCore& core, const Log& log,
+                StepQueue* steps, SnapshotTaker* taker,
                 std::shared_ptr<const MetadataSnapshot> newest)
-      : config_(config),
-        env_(environment),
+      : env_(environment),
         core_(core),
         log_(log),
         steps_(steps),
@@ -70,7 +69,6 @@ class Announcements {
   // The committed batches from delivered_ on, as many as one turn of the loop takes.
   absl::StatusOr<Batches> ReadCommitted();
 
-  const RaftConfig& config_;
   const RaftEnvironment& env_;
   const raft::RaftCore& core_;
   const Log& log_;

@@ -47,7 +47,7 @@ struct AnnouncementsTest : ::testing::Test {
     Begin(nullptr);
   }
   void Begin(std::shared_ptr<const MetadataSnapshot> newest) {
-    announcements.emplace(at.config, at.environment, *at.core, *at.stored.log, &at, &*taker,
+    announcements.emplace(at.environment, *at.core, *at.stored.log, &at, &*taker,
                           std::move(newest));
     announcements->Add(&listener);
   }

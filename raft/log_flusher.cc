@@ -64,7 +64,7 @@ void LogFlusher::OnFlushed(const FlushJob& job, uint64_t truncations, const absl
     env_.loop->RunAfter(kStarvedRepeat, guard_.Wrap([this] { MaybeFlush(); }));
     return on_ended_();
   }
-  if (truncations == core_.truncations() || config_.bugs.trust_stale_flush) {
+  if (truncations == core_.truncations() || MUTANT("trust-stale-flush")) {
     const Offset end = job.target();
     if (!BUGGIFY("raft.skip_recovery_point", 0.5)) WriteRecoveryPoint(end);
     const Guard::Watch watch = guard_.watch();

@@ -26,11 +26,10 @@ class LogFlusher {
  public:
   // All arguments outlive this object. `on_ended` runs after each flush, and may destroy this
   // object.
-  LogFlusher(const RaftConfig& config, const RaftEnvironment& environment,
-             const raft::RaftCore& core, StepQueue* steps, Log* log,
-             std::unique_ptr<RecoveryPointFile> recovery_point, std::function<void()> on_ended)
-      : config_(config),
-        env_(environment),
+  LogFlusher(const RaftEnvironment& environment, const raft::RaftCore& core, StepQueue* steps,
+             Log* log, std::unique_ptr<RecoveryPointFile> recovery_point,
+             std::function<void()> on_ended)
+      : env_(environment),
         core_(core),
         steps_(steps),
         log_(log),
@@ -50,7 +49,6 @@ class LogFlusher {
   void OnFlushed(const FlushJob& job, uint64_t truncations, const absl::Status& status);
   void WriteRecoveryPoint(Offset point);
 
-  const RaftConfig& config_;
   const RaftEnvironment& env_;
   const raft::RaftCore& core_;
   StepQueue* const steps_;

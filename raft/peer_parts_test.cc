@@ -188,7 +188,7 @@ TEST_F(RequestsTest, AllThatWaitCanBeFailed) {
 struct FlusherTest : ::testing::Test {
   FlusherTest() {
     at.Open(1);
-    flusher.emplace(at.config, at.environment, *at.core, &at, at.stored.log.get(),
+    flusher.emplace(at.environment, *at.core, &at, at.stored.log.get(),
                     std::move(at.stored.recovery_point), [this] { ++ended; });
   }
   void Append() {

@@ -3,8 +3,34 @@
 #include <algorithm>
 
 #include "absl/strings/str_format.h"
+#include "base/fault_point.h"
 
 namespace quorate {
+namespace {
+
+raft::BugSwitches EnabledBugs() {
+  raft::BugSwitches bugs;
+  bugs.vote_without_persisting = MUTANT("vote-without-persisting");
+  bugs.commit_earlier_terms_by_counting = MUTANT("commit-earlier-terms-by-counting");
+  bugs.trust_unverified_fetch = MUTANT("trust-unverified-fetch");
+  bugs.commit_before_own_fsync = MUTANT("commit-before-own-fsync");
+  bugs.forget_vote_on_step_down = MUTANT("forget-vote-on-step-down");
+  bugs.vote_ignores_log = MUTANT("vote-ignores-log");
+  bugs.active_before_first_commit = MUTANT("active-before-first-commit");
+  bugs.restart_as_leader = MUTANT("restart-as-leader");
+  bugs.trust_stale_flush = MUTANT("trust-stale-flush");
+  bugs.confirm_reads_alone = MUTANT("confirm-reads-alone");
+  bugs.match_unknown_terms = MUTANT("match-unknown-terms");
+  bugs.count_committed_voters = MUTANT("count-committed-voters");
+  bugs.ignore_directories = MUTANT("ignore-directories");
+  bugs.keep_truncated_voters = MUTANT("keep-truncated-voters");
+  bugs.trust_lost_log = MUTANT("trust-lost-log");
+  bugs.vote_with_any_disk = MUTANT("vote-with-any-disk");
+  bugs.fixed_election_timeout = MUTANT("fixed-election-timeout");
+  return bugs;
+}
+
+}  // namespace
 
 absl::Status CheckRaftConfig(const RaftConfig& config) {
   if (config.node_id < NodeId(0)) return absl::InvalidArgumentError("raft: no node id");
@@ -46,7 +72,7 @@ raft::CoreConfig CoreConfigOf(const RaftConfig& config) {
   core.fetch_bytes = config.max_batch_bytes;
   core.metadata_level = config.metadata_level;
   core.seen = config.seen.committed;
-  core.bugs = config.bugs;
+  core.bugs = EnabledBugs();
   return core;
 }
 

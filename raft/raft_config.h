@@ -22,7 +22,6 @@
 #include "base/uuid.h"
 #include "raft/core/core_config.h"
 #include "raft/snapshot_store.h"
-#include "storage/bug_switches.h"
 
 namespace quorate {
 
@@ -101,9 +100,6 @@ struct RaftConfig {
   // Called once, on the loop, from a task of its own, when the log or the state file failed: the
   // node has stopped, and its process must end (a failed fsync is never retried).
   std::function<void(const absl::Status&)> on_fatal;
-
-  raft::BugSwitches bugs;  // tests only
-  StorageBugSwitches storage_bugs;
 };
 
 // ERRORS: kInvalidArgument: no node id or directory id; a node that votes but is not among

@@ -67,13 +67,13 @@ RaftNode::RaftNode(const RaftConfig& config, const RaftEnvironment& environment,
       requests_(config_, env_, *log_, *snapshots_, identity_, &addresses_, this),
       voter_changer_(config_, env_, core_, addresses_, this),
       own_entry_(config_, env_.loop, core_, *this, &voter_changer_),
-      flusher_(config_, env_, core_, this, log_.get(), std::move(stored.recovery_point),
+      flusher_(env_, core_, this, log_.get(), std::move(stored.recovery_point),
                [this] { MaybeFinishShutdown(); }),
       snapshot_taker_(config_, env_, core_, forks_.lineage(), this, log_.get(), snapshots_.get()),
       snapshot_receiver_(config_, env_, this, snapshots_.get()),
-      announcements_(config_, env_, core_, *log_, this, &snapshot_taker_, std::move(stored.newest)),
+      announcements_(env_, core_, *log_, this, &snapshot_taker_, std::move(stored.newest)),
       calls_(config_, env_, &addresses_, &identity_, this) {
-  if (!config_.bugs.ignore_forks) core_.NoteCommitted(commit_point_.stored());
+  if (!MUTANT("ignore-forks")) core_.NoteCommitted(commit_point_.stored());
 }
 
 RaftNode::~RaftNode() {

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/event_loop.h"
+#include "base/fault_point.h"
 #include "base/status_macros.h"
 
 namespace quorate {
@@ -91,7 +92,7 @@ absl::StatusOr<SnapshotHeader> SnapshotTaker::HeaderFor(const SnapshotState& sta
         batch.leader_epoch().value()));
   }
   SnapshotHeader header{{state.end(), state.term()}, batch.max_timestamp(), config_.cluster_id};
-  if (config_.bugs.snapshot_names_last_record) header.id.end = LogIndex(last.value());
+  if (MUTANT("snapshot-names-last-record")) header.id.end = LogIndex(last.value());
   // Committed, as the state is: no truncation changes it while the snapshot is written.
   const auto voters = core_.voter_history().ForSnapshot(state.end());
   if (voters) header.voters = *voters;

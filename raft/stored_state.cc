@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "base/fault_point.h"
 #include "base/status_macros.h"
 #include "raft/metadata_copy.h"
 #include "raft/quorum_state_file.h"
@@ -100,7 +101,6 @@ absl::StatusOr<std::unique_ptr<Log>> OpenLog(const RaftConfig& config, FileSyste
   LogOpenOptions options;
   options.config.segment_bytes = config.segment_bytes;
   options.config.preallocate_bytes = 1 << 20;
-  options.config.bugs = config.storage_bugs;
   options.recovery_point = recovery_point;
   Q_ASSIGN_OR_RETURN(std::unique_ptr<Log> log, Log::Open(file_system, directory, options));
   if (!log->recovery().cut_reason.empty()) {
@@ -162,7 +162,7 @@ absl::Status CheckSeen(const RaftConfig& config, FileSystem* file_system,
   const bool alone = voters.size() == 1 && voters.Contains({config.node_id, config.directory_id});
   const std::pair has(stored.initial.term_starts.last_term(), stored.initial.log_end);
   if (!alone || has >= std::pair(seen.committed.term, seen.committed.end) ||
-      config.bugs.trust_lost_log) {
+      MUTANT("trust-lost-log")) {
     return absl::OkStatus();  // else it waits for another controller that has more
   }
   return absl::FailedPreconditionError(absl::StrFormat(

@@ -1,6 +1,9 @@
 // The voters of a static quorum are bound to their disks (core/voter_binding.h).
 #include <gtest/gtest.h>
 
+#include <optional>
+
+#include "base/fault_point.h"
 #include "raft/testing/bound_cluster.h"
 
 namespace quorate {
@@ -23,9 +26,10 @@ TEST(VoterBinding, BeginsAtItsLevelAndLeavesTheQuorumStatic) {
 TEST(VoterBinding, AnEmptyVoterElectsNoStaleOneAndIsAdmittedLater) {
   for (const bool with_snapshots : {false, true}) {
     for (const bool has_bug : {false, true}) {
+      std::optional<ScopedMutants> mutant;
+      if (has_bug) mutant.emplace("vote-with-any-disk");
       BoundCluster cluster;
       cluster.takes_snapshots = with_snapshots;
-      cluster.config.bugs.vote_with_any_disk = has_bug;
       cluster.StartAll();
       cluster.Commit("a", 30);
       cluster.Kill(3);

@@ -280,8 +280,7 @@ std::string ReproductionLine(const RunnerOptions& options, uint64_t seed) {
 }
 
 int RunSeeds(const RunnerOptions& options) {
-  Scenario probe;
-  if (!options.mutant.empty() && !ApplyMutant(options.mutant, &probe)) {
+  if (!options.mutant.empty() && SitesOfMutant(options.mutant).empty()) {
     std::fprintf(stderr, "error: no mutant %s; see --list-mutants\n", options.mutant.c_str());
     return 2;
   }

@@ -12,6 +12,7 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
+#include "base/fault_point.h"
 #include "base/posix/own_binary.h"
 #include "sim/cluster/mutants.h"
 #include "sim/cluster/simulation.h"
@@ -78,7 +79,7 @@ RunResult Run(const RunnerOptions& options, uint64_t seed) {
   Scenario scenario = options.directed.empty()
                           ? MakeScenario(seed, options.scenario)
                           : MakeDirected(*FindDirectedScenario(options.directed), seed);
-  if (!options.mutant.empty()) ApplyMutant(options.mutant, &scenario);
+  const ScopedMutants mutants(SitesOfMutant(options.mutant));
   if (scenario.profile == Profile::kElections) return ElectionsRun(scenario, options.loud).Run();
   if (scenario.profile == Profile::kRecovery) return RunRecovery(scenario, options.loud);
   Simulation simulation(scenario, options.loud);

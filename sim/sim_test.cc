@@ -7,7 +7,9 @@
 #include <map>
 #include <set>
 #include <string>
+#include <string_view>
 #include <utility>
+#include <vector>
 
 #include "base/fault_point.h"
 #include "sim/cluster/mutants.h"
@@ -242,6 +244,21 @@ TEST(Runner, AMutantIsShrunkToASmallerRunThatFailsInTheSameWay) {
   const SeedReport again = RunOne(small.options, failure.seed);
   EXPECT_EQ(again.Field("hash"), small.report.Field("hash"));
   EXPECT_EQ(again.violations, small.report.violations);
+}
+
+TEST(Mutants, EachRowOfTheTableHasItsSitesAndEachSiteHasARow) {
+  const std::set<std::string_view> sites = MutantSites();
+  std::set<std::string_view> rows;
+  for (const Mutant& mutant : Mutants()) {
+    EXPECT_TRUE(rows.insert(mutant.name).second) << mutant.name << " has two rows";
+    const std::vector<std::string_view> enabled = SitesOfMutant(mutant.name);
+    for (const std::string_view site : enabled)
+      EXPECT_TRUE(sites.contains(site)) << "no site says " << site;
+    EXPECT_EQ(std::ranges::count(enabled, mutant.name) > 0, sites.contains(mutant.name))
+        << mutant.name << " does not enable its own sites";
+  }
+  for (const std::string_view site : sites)
+    EXPECT_TRUE(rows.contains(site)) << site << " has no row";
 }
 
 // What a directed scenario brings about shows the mistakes of its id; but for these, by id or name,

@@ -137,7 +137,7 @@ absl::Status CompactionJob::Check(const RecordBatchView& batch) {
 }
 
 bool CompactionJob::IsAborted(const RecordBatchView& batch) const {
-  if (!batch.is_transactional() || plan_.bugs.compact_aborted) return false;
+  if (!batch.is_transactional()) return false;
   const auto producer = aborted_.find(batch.producer_id());
   if (producer == aborted_.end()) return false;
   const Offset base = batch.base_offset();
@@ -415,7 +415,7 @@ absl::Status SwapJob::Run() {
         directory_ + "/" + SegmentFileName(bases_.front(), ".log") + kOutputTail;
     if (!file_system_->Exists(output)) return absl::AbortedError(output + ": it is gone");
     FAILPOINT("storage.before_swap");
-    begun_ = without_note_;
+    begun_ = MUTANT("swap-without-note");
   }
   if (!begun_) {
     Q_RETURN_IF_ERROR(file_system_->WriteFileAtomically(directory_ + "/" + kSwapNoteName,

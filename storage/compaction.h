@@ -78,7 +78,6 @@ struct CompactionPlan {
   // Which log this is, and its truncation_count() when the plan was made.
   std::weak_ptr<const char> log;
   uint64_t truncations = 0;
-  StorageBugSwitches bugs;
 };
 
 // What a job did so far.
@@ -206,7 +205,6 @@ class SwapJob {
   std::unique_ptr<Segment> segment_;  // the new one
   Offset end_{0};
   bool begun_ = false;
-  bool without_note_ = false;  // a simulated mistake
 };
 
 // Finishes a swap that a crash has interrupted, if there is one. For the start of a log.

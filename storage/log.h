@@ -190,7 +190,7 @@ class Log {
   // before any record; after TruncateFullyAndStartAt the log's owner calls it with the epoch that
   // it knows. Older epochs are ignored. An epoch that has no record yet is lost by an unclean stop.
   void AssignEpoch(LeaderEpoch epoch);
-  // Like AssignEpoch, but with a wrong start offset: for a simulated mistake only.
+  // Like AssignEpoch, but with a wrong start offset: only for a mutant.
   void MisassignEpoch(LeaderEpoch epoch, Offset start);
   // The largest known epoch <= `epoch` and its end (exclusive; end_offset() for the latest one).
   // For an epoch before all known ones, or above the latest: see LeaderEpochCache::EndOffsetFor.

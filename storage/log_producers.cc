@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/fault_point.h"
+
 namespace quorate {
 
 // --- For the log's owner ---
@@ -27,7 +29,7 @@ size_t LogProducers::Expire(const AgeNow& now) {
 
 Offset LogProducers::LastStableOffset(Offset high_watermark) const {
   Offset stable = high_watermark;
-  if (config_.bugs.show_open_transactions) return stable;
+  if (MUTANT("show-open-transactions")) return stable;
   if (const std::optional<Offset> open = table_.FirstOpenTransaction(); open.has_value()) {
     stable = std::min(stable, *open);
   }
@@ -64,7 +66,7 @@ ProducerVerdict LogProducers::JudgeTransaction(const RecordBatchView& batch,
 ProducerCheck LogProducers::Judge(const RecordBatchView& batch, const LeaderAppend& piece) {
   ProducerCheck check =
       piece.origin == AppendOrigin::kRaft ? ProducerCheck() : table_.Check(batch, away_until_);
-  if (piece.origin == AppendOrigin::kClient && !config_.bugs.duplicates_across_transactions &&
+  if (piece.origin == AppendOrigin::kClient && !MUTANT("duplicates-across-transactions") &&
       table_.ReusesSequences(batch, check)) {
     return {ProducerVerdict::kReusedSequence, {}};
   }
@@ -74,7 +76,7 @@ ProducerCheck LogProducers::Judge(const RecordBatchView& batch, const LeaderAppe
   } else if (check.verdict == ProducerVerdict::kFirstInDoubt) {
     if (piece.counts_from_zero) {
       check.verdict = ProducerVerdict::kOutOfOrderSequence;
-    } else if (config_.bugs.any_first_sequence || first_batches_.Take(batch, piece.connection)) {
+    } else if (MUTANT("any-first-sequence") || first_batches_.Take(batch, piece.connection)) {
       check.verdict = ProducerVerdict::kAccept;
     }
   }

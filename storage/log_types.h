@@ -20,7 +20,6 @@
 #include "base/log_layout.h"
 #include "base/network.h"
 #include "base/uuid.h"
-#include "storage/bug_switches.h"
 #include "storage/records/record_batch.h"
 
 namespace quorate {
@@ -41,7 +40,6 @@ struct LogConfig : LogLayout {
   bool flush_mark = false;
   // A producer silent for this long is forgotten (ms).
   int64_t producer_id_expiration_ms = INT64_C(24) * 3600 * 1000;
-  StorageBugSwitches bugs;  // tests only
 
   bool operator==(const LogConfig&) const = default;
 };
@@ -307,9 +305,8 @@ class FlushJob {
   std::vector<std::string> directories_;      // synced last
   std::optional<Contents> export_;            // written before contents_, without a sync
   Offset target_{0};
-  absl::Status refused_;            // the log had failed already
-  bool retry_failed_sync_ = false;  // a simulated mistake
-  uint64_t truncations_ = 0;        // the log's truncation counter when the job was made
+  absl::Status refused_;      // the log had failed already
+  uint64_t truncations_ = 0;  // the log's truncation counter when the job was made
   uint64_t epoch_version_ = 0;
   uint64_t marks_version_ = 0;
   uint64_t times_version_ = 0;  // LogTimes::Version

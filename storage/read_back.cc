@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "base/fault_point.h"
 #include "base/status_macros.h"
 #include "storage/batch_reader.h"
 #include "storage/damage.h"
@@ -129,7 +130,7 @@ absl::StatusOr<std::optional<int64_t>> ReadBack::MaybeSkip(Segment* segment, int
 std::string ReadBack::Misfit(const RecordBatchView& batch, const Segment& segment,
                              int64_t position) const {
   const absl::Status valid = ValidateBatch(batch, BatchLimits{}, BatchOrigin{true});
-  if (!valid.ok() && !config_.bugs.trust_torn_tail) return std::string(valid.message());
+  if (!valid.ok() && !MUTANT("trust-torn-tail")) return std::string(valid.message());
   if (!Follows(batch.base_offset()) || batch.base_offset() > Offset(INT64_MAX - INT32_MAX) ||
       batch.last_offset() - segment.base() > INT32_MAX || position > INT32_MAX) {
     return absl::StrFormat("batch at offset %d where %d is next", batch.base_offset().value(),

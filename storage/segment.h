@@ -112,7 +112,7 @@ class Segment {
   // Makes a sealed segment active again. BLOCKS: opens, reads the indexes or rebuilds them.
   absl::Status Activate(int32_t index_interval_bytes);
   // Cuts the file at `position`, where a batch begins, and syncs it. REQUIRES: active. BLOCKS.
-  // `keep_file`: the cut bytes stay in the file, as a simulated mistake.
+  // `keep_file`: the cut bytes stay in the file, for a mutant.
   absl::Status TruncateAt(int64_t position, int32_t index_interval_bytes, bool keep_file = false);
   // Frees the space that is reserved after the data.
   absl::Status Trim();

@@ -71,7 +71,7 @@ class Authorizer {
     return Decide({who, "", operation, type, name}).allowed;
   }
 
-  // What the rules say. Virtual for simulated mistakes.
+  // What the rules say. Virtual for MistakenAuthorizer.
   virtual AclDecision Decide(const RightAsked& asked) const;
 
   const RightUses& uses() const { return uses_; }

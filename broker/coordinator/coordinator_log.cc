@@ -11,6 +11,14 @@
 #include "proto/kafka/status_to_error.h"
 
 namespace quorate {
+namespace {
+
+// The mutants in this file leave the other coordinators alone.
+bool HoldsGroups(const CoordinatorLogOptions& options) {
+  return options.topic == "__consumer_offsets";
+}
+
+}  // namespace
 
 using kafka::KafkaError;
 
@@ -68,7 +76,7 @@ void CoordinatorLog::OnBecomeLeader(PartitionIndex partition, LeaderEpoch epoch)
     LOG(INFO) << options_.topic << '-' << partition << ": led in epoch " << positions->epoch
               << " by now, not " << epoch;
   }
-  if (options_.bugs.keep_groups_when_deposed && it != tenures_.end()) {
+  if (MUTANT("keep-groups-when-deposed") && HoldsGroups(options_) && it != tenures_.end()) {
     it->second.epoch = positions->epoch;
     return;
   }
@@ -81,7 +89,7 @@ void CoordinatorLog::OnStopLeading(PartitionIndex partition) {
   const auto it = tenures_.find(partition);
   if (it == tenures_.end()) return;
   if (positions.has_value() && positions->epoch == it->second.epoch) return;  // led again
-  if (options_.bugs.keep_groups_when_deposed) return;
+  if (MUTANT("keep-groups-when-deposed") && HoldsGroups(options_)) return;
   Drop(partition, KafkaError::kNotCoordinator);
 }
 
@@ -104,7 +112,7 @@ void CoordinatorLog::Load(PartitionIndex partition, const TopicLog::Positions& p
 }
 
 void CoordinatorLog::Feed(CoordinatorFold& fold, CoordinatorBatch batch) const {
-  if (options_.bugs.count_open_offsets) batch.transactional = false;
+  if (MUTANT("count-open-offsets") && HoldsGroups(options_)) batch.transactional = false;
   fold.Apply(batch);
 }
 
@@ -171,7 +179,7 @@ void CoordinatorLog::Discard(PartitionIndex partition, Tenure& tenure) {
 
 void CoordinatorLog::Reload(PartitionIndex partition) {
   const auto positions = log_->Find(partition);
-  if (options_.bugs.keep_groups_when_deposed && !positions.has_value()) return;
+  if (MUTANT("keep-groups-when-deposed") && HoldsGroups(options_) && !positions.has_value()) return;
   Drop(partition, positions.has_value() ? KafkaError::kCoordinatorLoadInProgress
                                         : KafkaError::kNotCoordinator);
   // Who waited may have called back and so on: look again.

@@ -42,7 +42,6 @@
 #include "base/guard.h"
 #include "base/ids.h"
 #include "base/timer_id.h"
-#include "broker/coordinator/bug_switches.h"
 #include "broker/coordinator/coordinator_fold.h"
 #include "broker/coordinator/topic_log.h"
 #include "proto/kafka/error.h"
@@ -55,7 +54,6 @@ struct CoordinatorLogOptions {
   std::string topic;  // for log lines
   int64_t load_chunk_bytes = 1 << 20;
   Micros load_retry = std::chrono::seconds(1);
-  CoordinatorBugSwitches bugs = {};
 };
 
 class CoordinatorLog final : private TopicLog::Observer {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/fault_point.h"
 
 namespace quorate {
 
@@ -129,7 +130,7 @@ void ConsumerGroup::Advance(ConsumerMember& member, const std::optional<Partitio
   MemberProgress next =
       Reconcile(now, target_.epoch, is_target_outdated ? subscribed : *member.target, owned,
                 [&](const TopicPartition& id) {
-                  return IsFree(id) || context.bugs.hand_over_before_revocation;
+                  return IsFree(id) || MUTANT("hand-over-before-revocation");
                 });
   if (next.revoking != now.revoking) member.step_deadline = MonoTime::Max();
   if (!next.revoking.empty()) AwaitStep(member, GroupEvent::Kind::kNotRevoked, context);

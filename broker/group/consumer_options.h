@@ -10,7 +10,6 @@
 #include <string_view>
 #include <vector>
 
-#include "broker/coordinator/bug_switches.h"
 #include "broker/group/group.h"
 #include "metadata/metadata_image.h"
 
@@ -76,7 +75,6 @@ struct ConsumerContext {
   size_t batch_bytes_max = 0;  // for the records of one append, as BatchBytesOf counts them
   const ConsumerGroupOptions* options = nullptr;
   const GroupLimits* classic_limits = nullptr;
-  CoordinatorBugSwitches bugs;
 };
 
 }  // namespace quorate

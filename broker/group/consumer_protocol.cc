@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "base/fault_point.h"
 #include "metadata/config/config_text.h"
 
 namespace quorate {
@@ -192,8 +193,7 @@ HeartbeatResult HandleWithoutWriting(ConsumerGroup& group, const ConsumerHeartbe
   return CurrentResult(member, request, request.epoch != member.progress.epoch, context);
 }
 
-KafkaError CheckConsumerCommit(ConsumerGroup& group, const CommitRequest& request,
-                               const CoordinatorBugSwitches& bugs) {
+KafkaError CheckConsumerCommit(ConsumerGroup& group, const CommitRequest& request) {
   const int32_t epoch = request.generation;
   if (epoch < 0 && group.members().empty()) return KafkaError::kNone;
   // Producers before KIP-447 name no member.
@@ -208,7 +208,7 @@ KafkaError CheckConsumerCommit(ConsumerGroup& group, const CommitRequest& reques
   const auto has_held = [&](const CommitRequest::Entry& entry) {
     const HeldPartition* const held =
         progress.Find({entry.topic_id, PartitionIndex(entry.key.partition)});
-    return (held != nullptr && held->since_epoch <= epoch) || bugs.accept_any_old_epoch;
+    return (held != nullptr && held->since_epoch <= epoch) || MUTANT("accept-any-old-epoch");
   };
   if (epoch == progress.epoch ||
       (epoch < progress.epoch && std::ranges::all_of(request.entries, has_held)))

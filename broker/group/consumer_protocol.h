@@ -80,8 +80,7 @@ GroupError CheckAdmission(ConsumerGroup& group, const std::string& member_id,
 
 // An older epoch is valid for partitions that the member has held since then.
 // ERRORS: UNKNOWN_MEMBER_ID, STALE_MEMBER_EPOCH, ILLEGAL_GENERATION, UNSUPPORTED_VERSION.
-kafka::KafkaError CheckConsumerCommit(ConsumerGroup& group, const CommitRequest& request,
-                                      const CoordinatorBugSwitches& bugs);
+kafka::KafkaError CheckConsumerCommit(ConsumerGroup& group, const CommitRequest& request);
 kafka::KafkaError CheckConsumerFetch(ConsumerGroup& group,
                                      const std::optional<std::string>& member_id, int32_t epoch);
 

@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/event_loop.h"
+#include "base/fault_point.h"
 #include "broker/group/classic_members.h"
 #include "broker/group/group_conversion.h"
 #include "metadata/features.h"
@@ -38,7 +39,6 @@ ConsumerService::ConsumerService(GroupWriter* writer, const GroupCoordinatorOpti
     : writer_(*writer),
       env_(writer->env()),
       classic_limits_(options->limits),
-      bugs_(options->log.bugs),
       options_(options->consumers),
       resolver_(env_.loop, env_.pool) {}
 
@@ -54,8 +54,7 @@ ConsumerContext ConsumerService::ContextFor(const std::string& group_id) {
           TimingsFor(options_, GroupConfigs(*image, group_id), "consumer"),
           writer_.BatchBytesMax(),
           &options_,
-          &classic_limits_,
-          bugs_};
+          &classic_limits_};
 }
 
 void ConsumerService::Call::Reject(GroupError error) {
@@ -143,7 +142,7 @@ void ConsumerService::Serve(GroupShard& shard, GroupSlot* slot, Call call) {
              HeartbeatResult completed =
                  CompleteHeartbeat(*slot->consumer_group(), *member, call.request, now);
              Settle(shard, *slot, now);
-             if (bugs_.respond_before_commit) return call.done(std::move(completed));
+             if (MUTANT("respond-before-commit")) return call.done(std::move(completed));
              RespondAfterCommit(*slot, std::move(completed), std::move(call.done));
            });
 }

@@ -82,7 +82,6 @@ class ConsumerService {
   GroupWriter& writer_;
   const GroupCoordinatorEnv& env_;
   const GroupLimits& classic_limits_;
-  const CoordinatorBugSwitches bugs_;
   ConsumerGroupOptions options_;
   PatternResolver resolver_;
   uint64_t last_request_ = 0;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "base/fault_point.h"
 #include "base/status_macros.h"
 #include "broker/group/classic_members.h"
 #include "broker/group/classic_payloads.h"
@@ -92,7 +93,7 @@ absl::StatusOr<Conversion<ConsumerGroupSnapshot>> UpgradeGroup(const Group& clas
     Q_ASSIGN_OR_RETURN(members[join.member_id],
                        UpgradeMember(join, assignment, classic.generation(), *context.image));
   }
-  if (context.bugs.lose_member_in_conversion && !members.empty()) members.erase(members.begin());
+  if (MUTANT("lose-member-in-conversion") && !members.empty()) members.erase(members.begin());
   KeepRevocations(*context.image, &out.snapshot);
 
   const std::string& id = classic.id();

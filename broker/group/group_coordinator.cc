@@ -28,7 +28,7 @@ GroupCoordinator::GroupCoordinator(const GroupCoordinatorEnv& env,
                  [this](GroupShard& shard, GroupSlot& slot) { OnDue(shard, slot); },
                  [this](const std::string& id) { return consumers_.ContextFor(id); }, &services_);
            }),
-      writer_(&env_, &log_, options.log.bugs,
+      writer_(&env_, &log_,
               [this](const std::string& id, GroupShard** shard) { return Locate(id, shard); }),
       consumers_(&writer_, &options_) {}
 

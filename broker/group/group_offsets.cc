@@ -84,7 +84,7 @@ void GroupCoordinator::Commit(const CommitRequest& request,
     error =
         slot->managed != nullptr ? slot->managed->group->CheckCommit(request)
         : slot->consumer_group() != nullptr
-            ? CheckConsumerCommit(*slot->consumer_group(), request, options_.log.bugs)
+            ? CheckConsumerCommit(*slot->consumer_group(), request)
             : slot->group.CheckCommit({request.member_id, request.instance_id}, request.generation,
                                       time, request.transaction.has_value());
     if (error != KafkaError::kNone) return refuse(error);

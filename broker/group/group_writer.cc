@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "base/fault_point.h"
 #include "broker/group/consumer_views.h"
 #include "metadata/config/topic_config.h"
 #include "metadata/internal_topics.h"
@@ -103,7 +104,7 @@ void GroupWriter::Append(GroupShard& shard, GroupSlot& slot) {
   RefreshSettings();
   CoordinatorWrite write;
   write.records = journal.writes.StartAppend(std::min(batch_bytes_max_, kUsualBatchBytes));
-  write.reloads_after_failure = !bugs_.keep_state_after_failed_append;
+  write.reloads_after_failure = !MUTANT("keep-state-after-failed-append");
   std::optional<GroupListing> listing = journal.listing;
   if (slot.managed != nullptr && journal.writes.is_all_in_flight())
     listing = slot.managed->group->Listing();
@@ -123,7 +124,7 @@ void GroupWriter::OnAppended(GroupShard& shard, GroupSlot& slot, const absl::Sta
   if (!status.ok()) {
     LOG(WARNING) << "group " << slot.group.id() << " was not written: " << status.message();
     paused_until_[shard.partition()] = env_.loop->Now() + kPauseAfterFailure;
-    if (!bugs_.keep_state_after_failed_append) return;
+    if (!MUTANT("keep-state-after-failed-append")) return;
   }
   std::vector<GroupWaiter> waiters = slot.journal()->writes.FinishAppend();
   slot.journal()->is_appending = false;

@@ -55,9 +55,8 @@ class GroupWriter {
   using Locator = std::function<kafka::KafkaError(const std::string& group_id, GroupShard** shard)>;
 
   // The pointers outlive it.
-  GroupWriter(const GroupCoordinatorEnv* env, CoordinatorLog* log, CoordinatorBugSwitches bugs,
-              Locator locate)
-      : env_(*env), log_(*log), bugs_(bugs), locate_(std::move(locate)) {}
+  GroupWriter(const GroupCoordinatorEnv* env, CoordinatorLog* log, Locator locate)
+      : env_(*env), log_(*log), locate_(std::move(locate)) {}
 
   kafka::KafkaError Locate(const std::string& group_id, GroupShard** shard) const {
     return locate_(group_id, shard);
@@ -80,7 +79,6 @@ class GroupWriter {
   uint64_t topics_version() const { return topics_version_; }
   size_t BatchBytesMax();
   const GroupCoordinatorEnv& env() const { return env_; }
-  const CoordinatorBugSwitches& bugs() const { return bugs_; }
 
  private:
   void RefreshSettings();
@@ -89,7 +87,6 @@ class GroupWriter {
 
   const GroupCoordinatorEnv& env_;
   CoordinatorLog& log_;
-  const CoordinatorBugSwitches bugs_;
   const Locator locate_;
   uint64_t topics_version_ = 1;
   // After a failed append, so that retries do not keep a shard loading.

@@ -47,7 +47,6 @@ struct ManagedContext {
   uint64_t topics_version = 1;  // as in ConsumerContext
   ConsumerTimings timings;
   size_t batch_bytes_max = 0;
-  CoordinatorBugSwitches bugs;
 };
 
 // FNV-1a over the topics of a target, which is the same in every process.

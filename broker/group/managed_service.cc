@@ -27,8 +27,7 @@ ManagedContext ManagedService::ContextFor(const std::string& group_id) {
           image,
           writer_.topics_version(),
           TimingsFor(members_, GroupConfigs(*image, group_id), ToString(type_)),
-          writer_.BatchBytesMax(),
-          writer_.bugs()};
+          writer_.BatchBytesMax()};
 }
 
 ManagedService::Opened ManagedService::Open(const std::string& group_id, bool may_create) {

@@ -2,6 +2,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/event_loop.h"
+#include "base/fault_point.h"
 #include "broker/control/broker_links.h"
 #include "broker/handlers/cluster/api_versions.h"
 
@@ -135,7 +136,7 @@ void HandlerRegistry::RunMetered(const Run& run, RequestContext& context, size_t
                                  kafka::Reader& in, Responder responder) {
   const ConnectionInfo& connection = *context.connection;
   const bool is_node = connection.internal || connection.node != kNoNode;
-  if (connection.logged_in && (!is_node || throttles_nodes_)) {
+  if (connection.logged_in && (!is_node || MUTANT("throttle-followers"))) {
     const auto& client_id = context.header.client_id;
     context.quota =
         QuotaMeter::Of(quotas_, connection, client_id ? *client_id : std::string_view(), responder);

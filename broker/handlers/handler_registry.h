@@ -68,11 +68,8 @@ class HandlerRegistry final : public FrameHandler {
 
   // Who decides what clients may do; outlives the registry. Until then everybody may do all.
   void SetAuthorizer(const Authorizer* authorizer) { authorizer_ = authorizer; }
-  // `quotas` outlives the registry. `for_nodes` is a simulated bug.
-  void SetQuotas(ClientQuotas* quotas, bool for_nodes = false) {
-    quotas_ = quotas;
-    throttles_nodes_ = for_nodes;
-  }
+  // `quotas` outlives the registry.
+  void SetQuotas(ClientQuotas* quotas) { quotas_ = quotas; }
   // Takes the tokens of clients that log in by SaslHandshake 0: what follows it has no header.
   using TokenHandler = std::function<void(std::shared_ptr<const ConnectionInfo> connection,
                                           std::string token, Responder responder)>;
@@ -127,7 +124,6 @@ class HandlerRegistry final : public FrameHandler {
   RefusalSink refusals_;
   const Authorizer* authorizer_ = nullptr;
   ClientQuotas* quotas_ = nullptr;
-  bool throttles_nodes_ = false;
   TokenHandler on_bare_token_;
   ClientsSeen clients_seen_;
   ConnectedClients connected_;

@@ -43,7 +43,6 @@ class TopicCreator;
 class TransactionCoordinator;
 class TransactionGate;
 struct BrokerConfig;
-struct RequestBugSwitches;
 namespace pb {
 class OffsetChange;
 }
@@ -56,9 +55,8 @@ using BrokerParts =
                TransactionCoordinator*, MarkerWriter*, Logins*, const Authorizer*,
                const ClientsSeen*, ConnectedClients*, const ClientQuotas*, const DelegationTokens*,
                const std::function<void(const pb::OffsetChange&)>*,  // OffsetAudit::Sink
-               NodeAnswers*,               // null: this node tells nothing about itself
-               BrokerLinks*,               // for questions of people to other nodes
-               const RequestBugSwitches*,  // simulated mistakes
+               NodeAnswers*,  // null: this node tells nothing about itself
+               BrokerLinks*,  // for questions of people to other nodes
                SchemaService*, ShareCoordinator*, ShareService*, ShareFetchService*,
                StreamsService*>;
 

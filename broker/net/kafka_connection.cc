@@ -259,7 +259,7 @@ void KafkaConnection::Close(const absl::Status& why) {
   auto self = shared_from_this();
   if (check_.timer != TimerId::kNone) loop_->Cancel(std::exchange(check_.timer, TimerId::kNone));
   stream_->Close();
-  open_.Clear(/*releases_memory=*/!limits_.bugs.keep_memory_after_close);
+  open_.Clear(/*releases_memory=*/!MUTANT("keep-memory-after-close") || info_->internal);
   ReleaseUpload();
   handler_->OnConnectionClosed(*info_);
   if (on_closed_) std::exchange(on_closed_, nullptr)(info_->id, why);

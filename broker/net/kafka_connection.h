@@ -23,7 +23,6 @@
 #include "base/clock.h"
 #include "base/network.h"
 #include "base/timer_id.h"
-#include "broker/net/bug_switches.h"
 #include "broker/net/frame_handler.h"
 #include "broker/net/frame_reader.h"
 #include "broker/net/open_requests.h"
@@ -46,7 +45,6 @@ struct ConnectionLimits {
   // Of a stranger: so long he may take to say who he is, in frames of this size.
   Micros max_stranger = Micros::max();
   FrameLimits stranger_frames = {64 << 10, 64 << 10};
-  ConnectionBugSwitches bugs;
 };
 
 class KafkaConnection final : public Connection::Handler,

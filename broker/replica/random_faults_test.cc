@@ -3,7 +3,10 @@
 
 #include <algorithm>
 #include <set>
+#include <string_view>
+#include <vector>
 
+#include "base/fault_point.h"
 #include "broker/replica/testing/replica_cluster.h"
 
 namespace quorate::testing {
@@ -13,7 +16,7 @@ namespace {
 // number of slow disks, cut cables and leader changes.
 class RandomRun {
  public:
-  RandomRun(uint64_t seed, ReplicaBugSwitches bugs) : random_(seed), cluster_(3, bugs) {
+  explicit RandomRun(uint64_t seed) : random_(seed), cluster_(3) {
     id_ = cluster_.MakeTopic("t", {1, 2, 3}, {{"min.insync.replicas", "2"}});
   }
 
@@ -167,15 +170,16 @@ class RandomRun {
 
 TEST(RandomFaultsTest, AcknowledgedRecordsStayAndReplicasAgree) {
   for (uint64_t seed = 1; seed <= 50; ++seed) {
-    const std::string error = RandomRun(seed, {}).Go(80);
+    const std::string error = RandomRun(seed).Go(80);
     ASSERT_EQ(error, "") << "seed " << seed;
   }
 }
 
 // Whether some run finds the bug; says which.
-bool Killed(ReplicaBugSwitches bugs) {
+bool Killed(std::string_view name) {
+  const ScopedMutants mutant(name);
   for (uint64_t seed = 1; seed <= 400; ++seed) {
-    const std::string error = RandomRun(seed, bugs).Go(80);
+    const std::string error = RandomRun(seed).Go(80);
     if (error.empty()) continue;
     ::testing::Test::RecordProperty("killed_by", std::to_string(seed) + ": " + error);
     return true;
@@ -183,16 +187,10 @@ bool Killed(ReplicaBugSwitches bugs) {
   return false;
 }
 
-TEST(RandomFaultsTest, TheMutantAckBeforeIsrIsFound) {
-  ReplicaBugSwitches bugs;
-  bugs.ack_before_isr = true;
-  EXPECT_TRUE(Killed(bugs));
-}
+TEST(RandomFaultsTest, TheMutantAckBeforeIsrIsFound) { EXPECT_TRUE(Killed("ack-before-isr")); }
 
 TEST(RandomFaultsTest, TheMutantTruncateToOwnHighWatermarkIsFound) {
-  ReplicaBugSwitches bugs;
-  bugs.truncate_to_own_high_watermark = true;
-  EXPECT_TRUE(Killed(bugs));
+  EXPECT_TRUE(Killed("truncate-to-own-high-watermark"));
 }
 
 }  // namespace

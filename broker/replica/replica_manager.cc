@@ -53,7 +53,6 @@ FetcherEnv FetcherEnvFor(const ReplicaManagerEnv& env, const ReplicaManagerOptio
   fetchers.backoff_max = options.fetch_backoff_max;
   fetchers.patience = FetchPatience(options);
   if (options.log_directories.size() > 1) fetchers.flush_patience = WriteQueue::kStallAfter / 2;
-  fetchers.bugs = options.bugs;
   return fetchers;
 }
 
@@ -72,7 +71,7 @@ ReplicaManager::ReplicaManager(const ReplicaManagerEnv& env, ReplicaManagerOptio
                        env.on_space_needed, env.notes, [this] { return image_->index(); },
                        options_.log_directory_ids, env.read_pool, env.writers,
                        options_.request_memory_bytes},
-            options_.log_directories, options_.checkpoint_interval, options_.bugs),
+            options_.log_directories, options_.checkpoint_interval),
       purgatory_(env.loop, [this](const TopicPartition& id,
                                   FetchPartitionResult* error) { return Resolve(id, error); }),
       times_(env.loop, env.pool),
@@ -84,7 +83,7 @@ ReplicaManager::ReplicaManager(const ReplicaManagerEnv& env, ReplicaManagerOptio
       repairer_({env.loop, env.network, options_.broker, &partitions_.all(),
                  [this](NodeId broker) { return EndpointOf(broker); }, options_.replica_lag_max}),
       scrubber_({env.loop, env.pool, &repairer_, env.random, &partitions_.all()},
-                options_.bugs.never_scrub ? Micros(0) : options_.scrub_interval),
+                MUTANT("never-scrub") ? Micros(0) : options_.scrub_interval),
       compactor_(
           {env.loop, env.pool, env.random, &partitions_.all(), [this] { return MayCompact(); }},
           options_.compaction),
@@ -109,7 +108,6 @@ ReplicaManager::ReplicaManager(const ReplicaManagerEnv& env, ReplicaManagerOptio
   shared_->events = this;
   shared_->broker = options_.broker;
   shared_->lag_max = options_.replica_lag_max;
-  shared_->bugs = options_.bugs;
   shared_->brokers = [this](NodeId broker) { return ViewOf(broker); };
   shared_->has_contact = [this](NodeId leader) {
     return fetchers_.HasContact(leader) && (!env_.is_confirmed || env_.is_confirmed());
@@ -161,7 +159,6 @@ const ReplicaConfig& ReplicaManager::ConfigOf(const TopicImage& topic) {
         topic.id, ResolveReplicaConfig(*image_, topic.name, options_.broker, options_.static_config,
                                        options_.preallocate_bytes)};
     latest_config_->second.log.producer_id_expiration_ms = options_.producer_id_expiration_ms;
-    latest_config_->second.log.bugs = options_.bugs.storage;
   }
   return latest_config_->second;
 }
@@ -296,7 +293,7 @@ void ReplicaManager::SetAsideUnassigned() {
         const TopicImage* const topic = image_->FindTopicByName(name);
         const PartitionState* const state =
             topic == nullptr ? nullptr : topic->FindPartition(index);
-        if (topic != nullptr && options_.bugs.delete_unassigned_logs) return topic->id;
+        if (topic != nullptr && MUTANT("delete-unassigned-logs")) return topic->id;
         return MustQuarantineAtStart(state, *image_, log_epoch) ? Uuid() : topic->id;
       });
 }
@@ -356,7 +353,7 @@ void ReplicaManager::Drop(const TopicPartition& id, const MetadataImage& previou
       log == nullptr ? kNoLeaderEpoch : log->latest_epoch().value_or(kNoLeaderEpoch);
   if (MustQuarantineReplica(options_.broker, id, partition->state(), previous, *image_,
                             log_epoch) &&
-      !options_.bugs.delete_unassigned_logs) {
+      !MUTANT("delete-unassigned-logs")) {
     to_quarantine_.insert(id);
   }
   departures_.Begin(partition);

@@ -36,7 +36,6 @@
 #include "base/random.h"
 #include "base/task.h"
 #include "broker/readings/broker_readings.h"
-#include "broker/replica/bug_switches.h"
 #include "broker/replica/fetch/fetch_purgatory.h"
 #include "broker/replica/follower/leader_fetchers.h"
 #include "broker/replica/follower/throttles.h"
@@ -95,7 +94,6 @@ struct ReplicaManagerOptions {
   // Disk space reserved ahead of a partition's data; see LogConfig::preallocate_bytes.
   int64_t preallocate_bytes = 16 << 20;
   int64_t request_memory_bytes = INT64_MAX;  // see LogDirsEnv
-  ReplicaBugSwitches bugs;
 };
 
 // The environment of ReplicaManager. All pointers outlive it.

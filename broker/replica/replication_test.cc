@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "base/fault_point.h"
 #include "broker/replica/testing/replica_cluster.h"
 #include "proto/kafka/status_to_error.h"
 
@@ -151,9 +152,8 @@ TEST(ReplicationTest, A1RecordsAboveTheFollowersHighWatermarkSurviveItsRestart) 
 }
 
 TEST(ReplicationTest, A1MutantLosesThem) {
-  ReplicaBugSwitches bugs;
-  bugs.truncate_to_own_high_watermark = true;
-  ReplicaCluster cluster(2, bugs);
+  const ScopedMutants mutant("truncate-to-own-high-watermark");
+  ReplicaCluster cluster(2);
   const TopicPartition id = cluster.MakeTopic("t", {1, 2});
   cluster.Produce(1, id, "m1");
   cluster.Run(std::chrono::seconds(6));  // the high watermark is in the checkpoint

@@ -53,12 +53,8 @@ class SchemaCoordinatorTest : public ::testing::Test {
   absl::Status reservation;
   bool holds_lease = true;
   SchemaCoordinator coordinator{
-      {&loop,
-       &pool,
-       &images,
-       nullptr,
+      {&loop, &pool, &images, nullptr,
        [this](int64_t next_id, auto done) { Reserve(next_id, std::move(done)); },
-       {},
        [this] { return holds_lease; }},
       &log};
 };

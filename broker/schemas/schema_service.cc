@@ -28,10 +28,9 @@ class BrokerSchemaService final : public SchemaService {
   explicit BrokerSchemaService(SchemaServiceEnv env)
       : env_(std::move(env)),
         log_(env_.loop, env_.pool, env_.replicas, std::string(kSchemasTopic), env_.append_timeout),
-        coordinator_(
-            {env_.loop, env_.pool, env_.images, env_.authorizer,
-             std::bind_front(&BrokerSchemaService::Reserve, this), env_.bugs, env_.holds_lease},
-            &log_),
+        coordinator_({env_.loop, env_.pool, env_.images, env_.authorizer,
+                      std::bind_front(&BrokerSchemaService::Reserve, this), env_.holds_lease},
+                     &log_),
         links_(env_.loop, env_.network, env_.images, kRegistryTimeout),
         router_({env_.loop, env_.images, std::bind_front(&BrokerSchemaService::Send, this),
                  [this] { return WantsClaim() ? claim_obstacle_ : absl::OkStatus(); }}) {}

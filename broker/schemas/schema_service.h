@@ -16,7 +16,6 @@
 #include "base/blocking_pool.h"
 #include "base/network.h"
 #include "broker/control/calling_broker.h"
-#include "broker/schemas/bug_switches.h"
 #include "broker/schemas/registry_caller.h"
 
 namespace quorate {
@@ -39,7 +38,6 @@ struct SchemaServiceEnv {
   bool claims_topic = false;
   int32_t replication_factor = 3;  // of a new _schemas
   Micros append_timeout{0};
-  SchemaBugSwitches bugs;
   std::function<bool()> holds_lease;  // see LeaderLease::IsHeld
 };
 

@@ -8,6 +8,7 @@
 #include "absl/strings/str_format.h"
 #include "base/check.h"
 #include "base/event_loop.h"
+#include "base/fault_point.h"
 #include "base/printable.h"
 #include "proto/kafka/status_to_error.h"
 #include "security/rights/right_words.h"
@@ -160,7 +161,7 @@ void SchemaShard::Pump() {
 
 void SchemaShard::Run(Job job) {
   const SchemaIdRange ids = ReservedSchemaIds(*env_.images->image());
-  const int64_t first_id = env_.bugs.reuse_lost_ids ? 0 : ids.begin;
+  const int64_t first_id = MUTANT("reuse-lost-schema-ids") ? 0 : ids.begin;
   const bool may_write = job.call->may_write() && !std::exchange(is_writing_, true);
   const auto abandoned = job.abandoned = std::make_shared<std::atomic<bool>>(false);
   job.timer = env_.loop->RunAt(job.deadline, [abandoned] { *abandoned = true; });
@@ -213,7 +214,7 @@ void SchemaShard::Write(Job job, RegistryOutcome outcome, SchemaIdRange ids) {
                         guard_.Wrap(Postpone(std::move(job))));
   }
   is_writing_ = true;
-  if (env_.bugs.respond_before_commit) std::exchange(job.done, [](auto) {})(outcome.response);
+  if (MUTANT("schema-before-commit")) std::exchange(job.done, [](auto) {})(outcome.response);
   Append(
       std::move(outcome.records),
       [this](const absl::Status&) {

@@ -31,7 +31,6 @@
 #include "broker/auth/authorizer.h"
 #include "broker/control/image_view.h"
 #include "broker/coordinator/coordinator_log.h"
-#include "broker/schemas/bug_switches.h"
 #include "broker/schemas/registry_caller.h"
 #include "metadata/schema_registry.h"
 #include "registry/registry_call.h"
@@ -46,7 +45,6 @@ struct SchemaShardEnv {
   const Authorizer* authorizer = nullptr;  // null: every client may do everything
   // Calls ReserveSchemaIds at the controller. `done` runs later, once the image shows the result.
   std::function<void(int64_t next_id, absl::AnyInvocable<void(const absl::Status&)> done)> reserve;
-  SchemaBugSwitches bugs = {};
   // False if another broker may lead by now, unnoticed.
   std::function<bool()> holds_lease = [] { return true; };
 };

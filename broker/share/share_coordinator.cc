@@ -7,6 +7,7 @@
 
 #include "base/check.h"
 #include "base/event_loop.h"
+#include "base/fault_point.h"
 #include "broker/group/group_placement.h"
 #include "metadata/deleted_topics.h"
 #include "proto/kafka/status_to_error.h"
@@ -21,8 +22,7 @@ ShareCoordinator::ShareCoordinator(Env env, const ShareStateOptions& options)
       log_(env_.loop, env_.log, {.topic = std::string(kShareStateTopic)},
            [this](PartitionIndex partition) {
              if (prune_timer_ == TimerId::kNone) ArmPruning();
-             return std::make_unique<ShareShard>(partition, options_.updates_per_snapshot,
-                                                 env_.bugs);
+             return std::make_unique<ShareShard>(partition, options_.updates_per_snapshot);
            }) {}
 
 ShareCoordinator::~ShareCoordinator() { env_.loop->Cancel(prune_timer_); }
@@ -111,7 +111,7 @@ void ShareCoordinator::Prune(ShareShard& shard, bool is_periodic) {
   const MetadataImage& image = *env_.images->image();
   // Earlier records only wait for a trim, which a backup can delay. Snapshots would not help.
   const bool has_redundant_records =
-      env_.bugs.snapshot_forever ||
+      MUTANT("snapshot-forever") ||
       shard.end() > shard.FirstNeeded() + static_cast<int64_t>(shard.entries().size());
   Offset renew_before = is_periodic ? Offset(0) : shard.pruned_at;
   if (is_periodic && has_redundant_records)

@@ -35,7 +35,6 @@ class ShareCoordinator final : public ShareStore {
     EventLoop* loop = nullptr;
     TopicLog* log = nullptr;  // of kShareStateTopic
     ImageView* images = nullptr;
-    CoordinatorBugSwitches bugs = {};
     // As ReadLogHistory. Without it, a reset stores only the current leader epoch.
     std::function<void(const TopicImage&, PartitionIndex, LogHistoryDone)> read_history = nullptr;
   };

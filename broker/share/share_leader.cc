@@ -4,6 +4,7 @@
 
 #include "base/check.h"
 #include "base/event_loop.h"
+#include "base/fault_point.h"
 
 namespace quorate {
 
@@ -67,7 +68,7 @@ void ShareLeader::OnSummary(uint64_t ticket, StateResult result) {
   if (result.error != KafkaError::kNone) return EndCheck(false);
   const ShareState& stored = result.state;
   if (window_ != nullptr) {
-    const bool is_deposed = stored.leader_epoch != epoch_ && !env_.bugs.accept_deposed_leader;
+    const bool is_deposed = stored.leader_epoch != epoch_ && !MUTANT("accept-deposed-leader");
     if (stored.state_epoch != state_epoch_ || is_deposed) return Unload();
     checked_ = std::max(checked_, ticket);
     return EndCheck(true);
@@ -115,7 +116,7 @@ void ShareLeader::OnRead(uint64_t ticket, StateResult result) {
                                            : kLatestTimestamp);
   }
   result.state.Merge(-1, {});
-  window_ = std::make_unique<SharePartition>(result.state, env_.bugs);
+  window_ = std::make_unique<SharePartition>(result.state);
   checked_ = confirmed_ = ticket;
   EndCheck(true);
 }
@@ -162,7 +163,7 @@ void ShareLeader::Acknowledge(const std::string& member_id, const std::vector<Ac
     return done(KafkaError::kInvalidRecordState);
   const KafkaError error = window_->Acknowledge(member_id, ranges, configs, env_.loop->Now());
   if (error != KafkaError::kNone || std::ranges::all_of(ranges, renews)) return done(error);
-  if (env_.bugs.confirm_before_stored) {
+  if (MUTANT("confirm-before-stored")) {
     done(KafkaError::kNone);
   } else {
     unwritten_.push_back(std::move(done));

@@ -40,7 +40,6 @@ struct ShareLeaderEnv {
   NodeId self = kNoNode;
   ShareGroupOptions options = {};
   std::function<void(const GroupEvent& event)> on_event = nullptr;  // may be empty
-  CoordinatorBugSwitches bugs = {};
   uint64_t last_ticket = 0;  // orders the arrivals of requests and the starts of calls
 
   ShareConfigs ConfigsOf(const std::string& group) const {

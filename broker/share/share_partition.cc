@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "base/check.h"
+#include "base/fault_point.h"
 
 namespace quorate {
 
@@ -17,11 +18,8 @@ constexpr DeliveryState kArchived = DeliveryState::kArchived;
 
 }  // namespace
 
-SharePartition::SharePartition(const ShareState& stored, const CoordinatorBugSwitches& bugs)
-    : start_(stored.start),
-      end_(stored.start),
-      stored_start_(stored.start),
-      start_passes_open_record_(bugs.start_passes_open_record) {
+SharePartition::SharePartition(const ShareState& stored)
+    : start_(stored.start), end_(stored.start), stored_start_(stored.start) {
   QCHECK_GE(stored.start, 0);
   for (const ShareBatch& batch : stored.batches) {
     QCHECK_GE(batch.first, end_);
@@ -243,7 +241,7 @@ ShareState SharePartition::StartWrite() {
   change.start = start_;
   for (auto& [first, run] : runs_) {
     const DeliveryState state = run.is_pending() ? run.next : run.state;
-    if ((first == change.start || start_passes_open_record_) && IsFinal(state))
+    if ((first == change.start || MUTANT("start-passes-open-record")) && IsFinal(state))
       change.start = run.last + 1;
     if (run.storage != Storage::kDirty) continue;
     run.storage = Storage::kWriting;

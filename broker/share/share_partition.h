@@ -22,7 +22,6 @@
 #include <vector>
 
 #include "base/clock.h"
-#include "broker/coordinator/bug_switches.h"
 #include "broker/share/share_state.h"
 #include "proto/kafka/error.h"
 
@@ -77,7 +76,7 @@ struct TroubledRecord {
 class SharePartition {
  public:
   // REQUIRES: stored.start >= 0.
-  explicit SharePartition(const ShareState& stored, const CoordinatorBugSwitches& bugs = {});
+  explicit SharePartition(const ShareState& stored);
 
   // Where the next fetch reads. nullopt: the window is full, and none of its records is available.
   std::optional<int64_t> NextOffset(const ShareLimits& limits) const;
@@ -154,7 +153,6 @@ class SharePartition {
   int64_t stored_start_;
   int64_t writing_start_ = -1;  // -1: no write is in progress
   std::optional<TroubledRecord> troubled_;
-  const bool start_passes_open_record_;  // a simulated bug
 };
 
 }  // namespace quorate

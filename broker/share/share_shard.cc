@@ -7,6 +7,7 @@
 
 #include "absl/status/statusor.h"
 #include "base/check.h"
+#include "base/fault_point.h"
 #include "base/status_macros.h"
 #include "broker/share/share_wire.h"
 #include "metadata/internal_topics.h"
@@ -104,7 +105,7 @@ ShareShard::Decision ShareShard::Decide(const StateCall& call, WallMillis now) c
   }
   if (call.kind == kDelete) return {{}, LogRecord{KeyBytes<kafka::ShareSnapshotKey>(call.key), {}}};
   if (call.kind == kSnapshot) return Snapshot(call.key, entry, state, now);
-  if (call.state.leader_epoch < state.leader_epoch && !bugs_.accept_deposed_leader)
+  if (call.state.leader_epoch < state.leader_epoch && !MUTANT("accept-deposed-leader"))
     return {{KafkaError::kFencedLeaderEpoch}};
   return call.kind == kRead ? Read(call, *entry, now) : Write(call, *entry, now);
 }
@@ -145,7 +146,7 @@ ShareShard::Decision ShareShard::Read(const StateCall& call, const Entry& entry,
   if (call.valid_end >= 0) {
     // Another leader has read it since the summary that the caller went by.
     if (call.checked_epoch != state.leader_epoch) return {{KafkaError::kFencedStateEpoch}};
-    if (!bugs_.keep_state_beyond_log) state.CutAt(call.valid_end);
+    if (!MUTANT("keep-state-beyond-log")) state.CutAt(call.valid_end);
     LOG_IF(WARNING, state != entry.state)
         << "share partition " << call.key.ToString() << ": the state from offset " << call.valid_end
         << " on is discarded, because the new leader's log does not have these records";
@@ -185,7 +186,7 @@ Offset ShareShard::ColdEnd(WallMillis now, Micros age) const {
 Offset ShareShard::FirstNeeded() const {
   Offset first = end_;
   for (const auto& [key, entry] : entries_)
-    first = std::min(first, entry.snapshot_offset + (bugs_.trim_needed_snapshot ? 1 : 0));
+    first = std::min(first, entry.snapshot_offset + (MUTANT("trim-needed-snapshot") ? 1 : 0));
   return first;
 }
 

@@ -15,7 +15,6 @@
 #include "absl/status/status.h"
 #include "base/clock.h"
 #include "base/guard.h"
-#include "broker/coordinator/bug_switches.h"
 #include "broker/coordinator/coordinator_fold.h"
 #include "broker/share/share_store.h"
 
@@ -44,8 +43,8 @@ class ShareShard final : public CoordinatorFold {
     ShareStore::Done done;
   };
 
-  ShareShard(PartitionIndex partition, int32_t updates_per_snapshot, CoordinatorBugSwitches bugs)
-      : partition_(partition), updates_per_snapshot_(updates_per_snapshot), bugs_(bugs) {}
+  ShareShard(PartitionIndex partition, int32_t updates_per_snapshot)
+      : partition_(partition), updates_per_snapshot_(updates_per_snapshot) {}
 
   // CoordinatorFold. A record that cannot be read is logged and skipped.
   void Apply(const CoordinatorBatch& batch) override;
@@ -80,7 +79,6 @@ class ShareShard final : public CoordinatorFold {
 
   const PartitionIndex partition_;
   const int32_t updates_per_snapshot_;
-  const CoordinatorBugSwitches bugs_;
   std::map<ShareKey, Entry> entries_;
   Offset end_{0};
   Guard guard_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/check.h"
+#include "base/fault_point.h"
 #include "broker/streams/sticky_assignor.h"
 #include "metadata/config/group_config.h"
 
@@ -88,7 +89,7 @@ void StreamsGroup::Advance(StreamsMember& member, const std::optional<PartitionS
   if (now.state == MemberProgress::State::kStable && now.epoch == target_.epoch) return;
   MemberProgress next =
       Reconcile(now, target_.epoch, member.target, owned, [&](const TopicPartition& task) {
-        return IsFreeFor(member, task) || context.bugs.activate_before_release;
+        return IsFreeFor(member, task) || MUTANT("activate-before-release");
       });
   if (next == now) return;
   SetProgress(member, std::move(next), context);

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "base/event_loop.h"
+#include "base/fault_point.h"
 #include "metadata/deleted_topics.h"
 #include "metadata/features.h"
 #include "metadata/kinds.h"
@@ -92,7 +93,7 @@ void OwedMarkers::Call(std::string_view method, Request request, ControllerCallI
 bool OwedMarkers::Note(const TransactionMarker& marker, PartitionIndex coordinator,
                        const TransactionPartition& partition) {
   const auto [begin, end] = deleted_.equal_range(partition.topic);
-  if (begin == end || env_.bugs.forget_owed_markers ||
+  if (begin == end || MUTANT("forget-owed-markers") ||
       FeatureLevel(*image_, kMetadataLevelFeature, 0) < kDisksLevel) {
     return true;
   }

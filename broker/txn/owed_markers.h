@@ -24,7 +24,6 @@
 #include "base/ids.h"
 #include "broker/control/calling_broker.h"
 #include "broker/control/controller_channel.h"
-#include "broker/txn/bug_switches.h"
 #include "broker/txn/displaced_topics.h"
 #include "broker/txn/marker_writer.h"
 #include "metadata/metadata_delta.h"
@@ -52,7 +51,6 @@ class OwedMarkers {
     ControllerChannel* channel = nullptr;
     MarkerWriter* writer = nullptr;
     CallingBroker caller;
-    TransactionBugSwitches bugs = {};
   };
   explicit OwedMarkers(Env env) : env_(std::move(env)) {}
   ~OwedMarkers();

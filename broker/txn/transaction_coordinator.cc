@@ -286,7 +286,7 @@ void TransactionCoordinator::Write(TransactionShard& shard, const std::string& i
                                    TransactionSlot& slot, const Transaction& next, bool answers) {
   slot.busy = true;
   slot.early_since.reset();
-  if (options_.bugs.answer_before_decided && answers && next.is_ending()) {
+  if (MUTANT("answer-before-decided") && answers && next.is_ending()) {
     const Guard::Watch watch = shard.watch();
     slot.value = next;
     AnswerFirst(shard, id, KafkaError::kNone);
@@ -365,7 +365,7 @@ void TransactionCoordinator::CompleteEnd(TransactionShard& shard, const std::str
 }
 
 void TransactionCoordinator::OnServe(TransactionShard& shard) {
-  if (options_.bugs.forget_decisions) return;
+  if (MUTANT("forget-decisions")) return;
   for (const auto& [id, slot] : shard.slots()) {
     if (slot.value.has_value() && slot.value->is_ending()) SendMarkers(shard, id, *slot.value);
   }

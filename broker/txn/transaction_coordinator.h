@@ -34,7 +34,6 @@
 #include "broker/control/image_view.h"
 #include "broker/coordinator/coordinator_log.h"
 #include "broker/coordinator/topic_log.h"
-#include "broker/txn/bug_switches.h"
 #include "broker/txn/marker_sender.h"
 #include "broker/txn/transaction.h"
 #include "broker/txn/transaction_record.h"
@@ -54,7 +53,6 @@ struct TransactionCoordinatorOptions {
   Micros id_expiration = std::chrono::hours(24 * 7);         // transactional.id.expiration.ms
   Micros id_check_interval = std::chrono::hours(1);          // transaction.remove.expired....
   Micros ending_patience = std::chrono::seconds(1);
-  TransactionBugSwitches bugs;
   CoordinatorLogOptions log{.topic = std::string(kTransactionTopic)};
 };
 

@@ -79,7 +79,7 @@ void TransactionGate::Admit(const TransactionWriter& writer, const TopicPartitio
   const auto asked = questions_.find(writer);
   const bool others_wait =
       asked != questions_.end() && asked->second.by_partition.contains(partition);
-  if (env_.bugs.admit_unverified) return done(Admission{view->leader_epoch, Offset(INT64_MAX)});
+  if (MUTANT("admit-unverified")) return done(Admission{view->leader_epoch, Offset(INT64_MAX)});
   if (view->in_transaction && !others_wait) return done(Admission{view->leader_epoch, kNoOffset});
   Question& question = questions_[writer].by_partition[partition];
   question.waiting.push_back(std::move(done));

@@ -33,7 +33,6 @@
 #include "broker/control/broker_links.h"
 #include "broker/control/image_view.h"
 #include "broker/replica/replica_api.h"
-#include "broker/txn/bug_switches.h"
 #include "broker/txn/transaction.h"
 #include "broker/txn/transaction_coordinator.h"
 
@@ -68,7 +67,6 @@ class TransactionGate {
     NodeId self = kNoNode;
     // Called when a transaction begins in a partition. May be empty.
     std::function<void(const TopicPartition&)> on_begin = nullptr;
-    TransactionBugSwitches bugs = {};
     // Has to abort the producer's open transaction, whose marker is lost. May be empty.
     std::function<void(const TopicPartition&, ProducerId)> on_lost_marker = nullptr;
   };

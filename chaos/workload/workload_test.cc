@@ -5,6 +5,7 @@
 
 #include <chrono>
 
+#include "base/fault_point.h"
 #include "base/sim/process.h"
 #include "base/sim/sim_network.h"
 #include "base/sim/sim_rpc.h"
@@ -22,7 +23,7 @@ constexpr char kClients[] = "clients";
 // Three nodes, and the clients on a host of their own.
 class Stand {
  public:
-  explicit Stand(void (*change)(Scenario& scenario) = nullptr) : scenario_(Quiet(change)) {
+  Stand() : scenario_(Quiet()) {
     internet_.AddHost(kClients);
     for (int i = 1; i <= 3; ++i) {
       nodes_.push_back(std::make_unique<SimNode>(
@@ -76,14 +77,12 @@ class Stand {
   Workload& workload() { return *workload_; }
 
  private:
-  static Scenario Quiet(void (*change)(Scenario& scenario)) {
+  static Scenario Quiet() {
     ScenarioOptions options;
     options.nodes = 3;
     options.points = false;
     options.kinds.emplace();
-    Scenario scenario = MakeScenario(1, options);
-    if (change != nullptr) change(scenario);
-    return scenario;
+    return MakeScenario(1, options);
   }
 
   const Scenario scenario_;
@@ -117,7 +116,8 @@ TEST(WorkloadTest, FindsNothingInAClusterThatKeepsItsPromises) {
 }
 
 TEST(WorkloadTest, FindsRecordsThatOnlyTheirLeaderHad) {
-  Stand stand([](Scenario& scenario) { scenario.broker_bugs.replicas.ack_before_isr = true; });
+  const ScopedMutants mutant("ack-before-isr");
+  Stand stand;
   ASSERT_EQ(stand.Go(&Workload::Opening), "");
   stand.KillEachBehindACut();
   stand.Go(&Workload::Closing);
@@ -125,9 +125,8 @@ TEST(WorkloadTest, FindsRecordsThatOnlyTheirLeaderHad) {
 }
 
 TEST(WorkloadTest, FindsTransactionsThatCountBeforeTheirEnd) {
-  Stand stand([](Scenario& scenario) {
-    scenario.broker_bugs.replicas.storage.show_open_transactions = true;
-  });
+  const ScopedMutants mutant("show-open-transactions");
+  Stand stand;
   ASSERT_EQ(stand.Go(&Workload::Opening), "");
   stand.RunFor(seconds(10));
   stand.Go(&Workload::Closing);

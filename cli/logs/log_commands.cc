@@ -160,7 +160,7 @@ class Inspection {
   // What a start would report of the write-ahead log.
   absl::Status CheckWal() {
     const auto skip = [](const WalEntry&, std::string_view) { return absl::OkStatus(); };
-    Q_ASSIGN_OR_RETURN(const std::string fault, ReadWal(files_, directory_, {}, skip));
+    Q_ASSIGN_OR_RETURN(const std::string fault, ReadWal(files_, directory_, skip));
     if (fault.empty()) {
       if (!replay_.has_value() || replay_->has_unapplied) NoteUnreplayedWal(files_, directory_);
       return absl::OkStatus();

@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "base/event_loop.h"
+#include "base/fault_point.h"
 #include "controller/cause_text.h"
 #include "controller/quorum_controller.h"
 
@@ -14,7 +15,7 @@ constexpr size_t kHandoversPerTurn = 1000;
 }  // namespace
 
 bool QuorumController::RequestHandovers(const std::vector<TopicPartition>& partitions) {
-  if (config_.bugs.skip_handovers) return true;
+  if (MUTANT("skip-handovers")) return true;
   bool are_ready = true;
   for (const TopicPartition& partition : partitions) {
     const NodeId leader = speculative().FindPartition(partition)->leader;

@@ -51,13 +51,6 @@ struct RescuePlan {
   std::vector<NodeId> unseen;
   int32_t epochs_skipped = kEpochsSkippedByRescue;  // of partitions
   int32_t jitter = 0;  // further terms and epochs to skip: DrawRescueJitter
-  bool fences_brokers = true;
-  bool pauses_cleanup = true;
-};
-
-// Simulated mistakes (ControllerBugSwitches).
-struct RescueBugSwitches {
-  bool keep_first_rescue = false;
 };
 
 // Rescues that do not know of each other begin at the same index. The jitter gives them different
@@ -70,8 +63,7 @@ int32_t DrawRescueJitter(Random& random);
 // rescued that has run since; two copies were rescued separately, or have diverged. kNotFound:
 // there is no copy, or one of `others` has nothing. As CheckDirectories.
 absl::StatusOr<RescuePlan> PlanRescue(FileSystem& files, const ServerConfig& config,
-                                      const std::vector<std::string>& others,
-                                      const RescueBugSwitches& bugs = {});
+                                      const std::vector<std::string>& others);
 
 // Makes the node the only voter of a quorum with the state of `plan`. Its old log is set aside
 // (*.stray). After a crash the node has its old log, or none, or the new one; the same call does

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "base/fault_point.h"
 #include "base/status_macros.h"
 #include "history/metadata_past.h"
 #include "metadata/deleted_topics.h"
@@ -85,7 +86,7 @@ class Planner {
     return true;
   }
 
-  absl::StatusOr<RescuePlan> Take(NodeId self, const RescueBugSwitches& bugs) && {
+  absl::StatusOr<RescuePlan> Take(NodeId self) && {
     std::stable_sort(plan_.finds.begin(), plan_.finds.end(),
                      [](const auto& one, const auto& other) { return one.copy > other.copy; });
     if (images_.empty()) {
@@ -94,7 +95,7 @@ class Planner {
           "brokers too");
     }
     Q_RETURN_IF_ERROR(CheckOneRescue());
-    if (!bugs.keep_first_rescue) Q_RETURN_IF_ERROR(CorrectEarlierRescue());
+    if (!MUTANT("keep-first-rescue")) Q_RETURN_IF_ERROR(CorrectEarlierRescue());
     Q_RETURN_IF_ERROR(CheckOneHistory());
     plan_.image = images_.at(plan_.finds.front().directory);
     plan_.epochs_skipped *= 1 + RescuesBefore(plan_.known.end) - RescuesBefore(plan_.image.index());
@@ -245,8 +246,7 @@ class Planner {
 }  // namespace
 
 absl::StatusOr<RescuePlan> PlanRescue(FileSystem& files, const ServerConfig& config,
-                                      const std::vector<std::string>& others,
-                                      const RescueBugSwitches& bugs) {
+                                      const std::vector<std::string>& others) {
   if (!config.is_controller) {
     return absl::FailedPreconditionError(absl::StrFormat(
         "node %d is no controller: give the settings of one, and name this node's directories",
@@ -269,7 +269,7 @@ absl::StatusOr<RescuePlan> PlanRescue(FileSystem& files, const ServerConfig& con
     if (has_something) continue;
     return absl::NotFoundError(absl::StrFormat("%s has nothing of the metadata", directory));
   }
-  return std::move(planner).Take(config.node_id, bugs);
+  return std::move(planner).Take(config.node_id);
 }
 
 }  // namespace quorate

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "base/check.h"
+#include "base/fault_point.h"
 #include "base/status_macros.h"
 #include "metadata/cleanup_pause.h"
 #include "metadata/features.h"
@@ -53,7 +54,7 @@ void AwaitLogsOfDeleted(pb::DeletedTopicRecord::Partition* partition, const Meta
 void MakeRescued(pb::MetadataRecord* record, const RescuePlan& plan) {
   const int32_t epochs = plan.epochs_skipped + plan.jitter;
   if (record->has_register_broker()) {
-    if (plan.fences_brokers) record->mutable_register_broker()->set_fenced(true);
+    if (!MUTANT("keep-brokers-after-rescue")) record->mutable_register_broker()->set_fenced(true);
   } else if (record->has_partition()) {
     pb::PartitionRecord* const partition = record->mutable_partition();
     SkipEpochs(partition, epochs);
@@ -89,7 +90,7 @@ std::vector<pb::MetadataRecord> RecordsOfRescue(const RescuePlan& plan) {
   level->set_level(std::max(FeatureLevel(plan.image, kMetadataLevelFeature, 0), MetadataLevel()));
   records.emplace_back().mutable_rescue()->set_copy_time_ms(
       plan.finds.empty() ? 0 : plan.finds.front().time);
-  if (plan.pauses_cleanup) {
+  if (!MUTANT("clean-up-after-rescue")) {
     pb::ConfigRecord* const pause = records.emplace_back().mutable_config();
     pause->set_resource_type(pb::ConfigRecord::BROKER);
     pause->set_name(std::string(kDefaultCleanupPausedKey));

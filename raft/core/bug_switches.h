@@ -1,8 +1,8 @@
 // raft/core/bug_switches.h
 //
 // BugSwitches turn single rules of the protocol off, one by one, so that tests can show that the
-// simulation finds the damage (tests/sim/mutants). All are off by default, and only code under
-// tests/ and *_test.cc may set one.
+// simulation finds the damage (tests/sim/mutants). All are off by default. The core is pure, so it
+// reads no mutants: its tests set the switches, and raft/raft_config.cc fills them for a node.
 #pragma once
 
 namespace quorate::raft {
@@ -29,8 +29,6 @@ struct BugSwitches {
   bool trust_stale_flush = false;
   // C17: a leader answers readers without asking a majority whether it still leads.
   bool confirm_reads_alone = false;
-  // E1: a snapshot is named by the index of its last record, not by the index after it.
-  bool snapshot_names_last_record = false;
   // C16: a term from before the start of the leader's log counts as a match.
   bool match_unknown_terms = false;
   // D2: majorities are counted with the last committed voters, not with the last voters in the log.
@@ -45,10 +43,6 @@ struct BugSwitches {
   bool trust_lost_log = false;
   // The voters of a static quorum are not bound to disks, so an empty one votes at once.
   bool vote_with_any_disk = false;
-  // Logs are compared by terms and indexes alone, and the commit index is not stored.
-  bool ignore_forks = false;
-  // A voter that starts does not ask the others what is committed.
-  bool vote_without_probing = false;
   // An election has the same deadline however long votes take to store.
   bool fixed_election_timeout = false;
 };

@@ -6,6 +6,7 @@
 #include <utility>
 #include <variant>
 
+#include "base/fault_point.h"
 #include "raft/fork/forked_nodes.h"
 #include "raft/verified_batches.h"
 #include "storage/leader_epoch_cache.h"
@@ -50,7 +51,7 @@ raft::LogPrefix ForkDetector::Committed() const {
 }
 
 void ForkDetector::Examine(raft::Event* event) {
-  if (core_.config().bugs.ignore_forks) return;
+  if (MUTANT("ignore-forks")) return;
   if (auto* vote = std::get_if<raft::Request<raft::VoteRequest>>(event)) {
     vote->message.lacks_committed = vote->message.lineage.Lacks(Committed(), vote->message.log_end);
   } else if (auto* fetch = std::get_if<raft::Request<raft::FetchRequest>>(event)) {

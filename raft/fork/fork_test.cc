@@ -1,6 +1,9 @@
 // Node 1 is reverted, node 2 is intact, and node 3 is behind.
 #include <gtest/gtest.h>
 
+#include <optional>
+
+#include "base/fault_point.h"
 #include "raft/fork/commit_point.h"
 #include "raft/fork/forked_nodes.h"
 #include "raft/testing/bound_cluster.h"
@@ -107,9 +110,10 @@ TEST(Fork, AnUncommittedTermOfAnotherLeaderIsTruncated) {
 
 TEST(Fork, DoesNotHappenIfTheIntactNodeStartsAtAboutTheSameTime) {
   for (const bool has_bug : {false, true}) {
+    std::optional<ScopedMutants> mutant;
+    if (has_bug) mutant.emplace("vote-without-probing");
     ForkCluster cluster;
     cluster.LoseTerms(1);
-    cluster.config.bugs.vote_without_probing = has_bug;
     cluster.StartEach({1, 3});
     cluster.world.RunFor(Millis(400));
     cluster.StartEach({2});

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/event_loop.h"
+#include "base/fault_point.h"
 #include "proto/quorate/raft.pb.h"
 #include "raft/raft_methods.h"
 
@@ -21,7 +22,7 @@ StartupProbe::~StartupProbe() {
 
 void StartupProbe::Start() {
   if (!core_.is_voter() || core_.voters().size() < raft::kMinBoundVoters ||
-      config_.bugs.vote_without_probing)
+      MUTANT("vote-without-probing"))
     return;
   started_at_ = env_.loop->Now();
   Poll();

@@ -71,7 +71,7 @@ absl::StatusOr<std::string> BackupClient::RunAttempt(BrokerClients& brokers) {
     if (!started.ok() && !may_die_) events_.on_violation(started.ToString());
     Q_RETURN_IF_ERROR(started);
   }
-  ClusterBackup backup(writer_.get(), /*holds_cleanup=*/!Disturbs(0.8), scenario_.backup_bugs);
+  ClusterBackup backup(writer_.get(), /*holds_cleanup=*/!Disturbs(0.8));
   absl::StatusOr<std::string> name = backup.Attempt(brokers);
   if (!name.ok() && !backup.MayRetry(name.status()) && !absl::IsCancelled(name.status()) &&
       !may_die_)

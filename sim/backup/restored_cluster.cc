@@ -7,6 +7,7 @@
 
 #include "absl/strings/str_format.h"
 #include "backup/restore/restore_node.h"
+#include "base/fault_point.h"
 #include "base/status_macros.h"
 #include "broker/broker.h"
 #include "storage/log_producers.h"
@@ -28,6 +29,7 @@ RestoredCluster::~RestoredCluster() {
 }
 
 absl::Status RestoredCluster::Restore(const RestoreSource& source) {
+  const ScopedMutants none;
   manifest_ = source.manifest;
   for (const pb::BackupPartition& one : manifest_.partitions())
     partitions_.push_back({one.topic(), one.partition()});
@@ -46,6 +48,7 @@ absl::Status RestoredCluster::Restore(const RestoreSource& source) {
 }
 
 absl::StatusOr<RecordsByOffset> RestoredCluster::RecordsOf(const pb::BackupPartition& partition) {
+  const ScopedMutants none;
   const std::string directory = absl::StrFormat("%s/%s", SimNode::kDirectory, NameOf(partition));
   for (const auto& node : nodes_) {
     if (!SimFileSystem(node->disk()).Exists(directory)) continue;
@@ -80,6 +83,7 @@ std::string RestoredCluster::WhatIsMissing() const {
 }
 
 absl::Status RestoredCluster::StartAndCheck() {
+  const ScopedMutants none;
   world_.RunUntil(world_.now() + std::chrono::hours(24));
   for (const auto& node : nodes_) node->StartLater(Millis(world_.random().Between(0, 500)));
   const MonoTime deadline = world_.now() + std::chrono::seconds(30);

@@ -18,7 +18,7 @@
 
 namespace quorate::sim {
 
-// It has one to four nodes, whatever the source had.
+// It has one to four nodes, whatever the source had. It checks a backup, so it has no mutants.
 class RestoredCluster {
  public:
   RestoredCluster(uint64_t seed, Verdict& verdict);

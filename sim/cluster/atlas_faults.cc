@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/fault_point.h"
 #include "controller/level_gate.h"
 #include "metadata/partition_recovery.h"
 #include "sim/cluster/fault_injector.h"
@@ -104,7 +105,7 @@ bool FaultInjector::MayLosePages(const SimNode& node) {
 bool FaultInjector::MayLoseMetadata(const SimNode& node) const {
   const Scenario& scenario = targets_.scenario;
   if (scenario.dynamic_voters) return MayLoseVoter(node);
-  if (!node.is_controller() || scenario.raft_bugs.vote_with_any_disk) return true;
+  if (!node.is_controller() || MUTANT("vote-with-any-disk")) return true;
   return std::ranges::all_of(targets_.nodes, [this](const auto& other) {
     if (!other->is_controller()) return true;
     const SimNode::QuorumProgress progress = other->Progress();

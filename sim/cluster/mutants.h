@@ -1,13 +1,11 @@
 // sim/cluster/mutants.h
 //
 // The known mistakes that a run can be made with, to show that it is found: one rule of the product
-// each, turned off by a bug switch.
+// each, turned off at the sites that say MUTANT("name") (base/fault_point.h).
 #pragma once
 
-#include <string>
+#include <string_view>
 #include <vector>
-
-#include "sim/cluster/scenario.h"
 
 namespace quorate::sim {
 
@@ -17,13 +15,14 @@ struct Mutant {
   // Options of `quorate simulate` that bring about what it takes, most often a focused profile;
   // empty: the dense one finds it.
   const char* options;
-  void (*apply)(Scenario* scenario);
+  // The names of all sites that it enables, if one rule alone does no harm; empty: `name`.
+  std::vector<std::string_view> sites = {};
 };
 
 // By scenario id. The names are unique.
 const std::vector<Mutant>& Mutants();
 
-// Switches a named mistake on; false if there is none of this name.
-bool ApplyMutant(const std::string& name, Scenario* scenario);
+// What to enable for the mutant `name`; empty if there is no such mutant.
+std::vector<std::string_view> SitesOfMutant(std::string_view name);
 
 }  // namespace quorate::sim

@@ -16,13 +16,9 @@
 #include <utility>
 #include <vector>
 
-#include "backup/bug_switches.h"
 #include "base/clock.h"
 #include "base/sim/links.h"
 #include "base/sim/sim_pool.h"
-#include "broker/bug_switches.h"
-#include "controller/bug_switches.h"
-#include "raft/core/bug_switches.h"
 #include "sim/clients/consumer.h"
 #include "sim/clients/producer.h"
 #include "sim/clients/topic_maker.h"
@@ -213,9 +209,7 @@ struct Scenario {
   int users = 0;
   bool has_tokens = false;  // the first user also works with delegation tokens
   int quota_samples = 0;    // quota.window.num; 0: the run has no quotas
-  // Strange clients look at no answer: a mistake has to show by its damage.
-  bool believe_answers = false;
-  Micros rewind_pause{0};  // a consumer begins anew this often
+  Micros rewind_pause{0};   // a consumer begins anew this often
   LinkBehaviour links;
   Micros stale_pause = std::chrono::milliseconds(200);  // between two messages of earlier epochs
   PoolLatency pool;
@@ -223,8 +217,6 @@ struct Scenario {
   std::vector<Micros> sync_times;
   int client_patience = 1;  // the factor of the clients' timeouts
   ThreadPlan threads;
-  // A simulated mistake: the metadata log's syncs have no thread of their own.
-  bool one_pool = false;
   // The metadata log has a disk of its own, so that the partitions' disk can be replaced.
   bool two_disks = false;
   // Log directories of a broker. With several, disks come and go between two starts.
@@ -255,10 +247,6 @@ struct Scenario {
   // What all requests of clients together may take of a broker's memory; 0: as by default.
   int64_t request_memory_bytes = 0;
   FaultPlan faults;
-  raft::BugSwitches raft_bugs;
-  BrokerBugSwitches broker_bugs;
-  ControllerBugSwitches controller_bugs;
-  BackupBugSwitches backup_bugs;
   // A batch is damaged while its replica leads: readers see it until another one does.
   bool leader_rots = false;
   // A directed run: what happens instead of the plan of faults.

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "base/fault_point.h"
 #include "base/metadata_topic.h"
 #include "base/sim/process.h"
 #include "base/status_macros.h"
@@ -229,12 +230,9 @@ SimNode::Running::Running(SimNode& node, Process& its_process)
 
 absl::Status SimNode::Running::RunRescue(SimNode& node, const ServerConfig& config,
                                          const std::vector<std::string>& others) {
-  const ControllerBugSwitches& bugs = node.around_.scenario.controller_bugs;
-  Q_ASSIGN_OR_RETURN(RescuePlan plan, PlanRescue(files, config, others, {bugs.keep_first_rescue}));
+  Q_ASSIGN_OR_RETURN(RescuePlan plan, PlanRescue(files, config, others));
   plan.jitter = DrawRescueJitter(process.random());
-  if (bugs.reuse_epochs_after_rescue) plan.epochs_skipped = plan.jitter = 0;
-  plan.fences_brokers = !bugs.keep_brokers_after_rescue;
-  plan.pauses_cleanup = !bugs.clean_up_after_rescue;
+  if (MUTANT("reuse-epochs-after-rescue")) plan.epochs_skipped = plan.jitter = 0;
   Q_RETURN_IF_ERROR(Rescue(files, config, plan));
   if (node.on_wipe) node.on_wipe(node);
   return absl::OkStatus();
@@ -278,7 +276,7 @@ absl::Status SimNode::Running::Start(SimNode& node, Begin begin) {
   seams.oldest_io = [&node] { return node.OldestIo(); };
   seams.control_network = &control_network;
   seams.pool = &pool;
-  seams.quorum_pool = node.around_.scenario.one_pool ? &pool : &quorum_pool;
+  seams.quorum_pool = MUTANT("one-queue-for-all") ? &pool : &quorum_pool;
   const ThreadPlan& threads = node.around_.scenario.threads;
   if (threads.validation_threads > 0) seams.validation_pool = &validation_pool;
   seams.streams = {{}, threads.busy_bytes, threads.period};
@@ -302,9 +300,6 @@ absl::Status SimNode::Running::Start(SimNode& node, Begin begin) {
   if (process.random().Chance(node.around_.scenario.lost_store)) {
     Q_RETURN_IF_ERROR(files.RemoveTree(image_store));
   }
-  seams.raft_bugs = node.around_.scenario.raft_bugs;
-  seams.broker_bugs = node.around_.scenario.broker_bugs;
-  seams.controller_bugs = node.around_.scenario.controller_bugs;
   this->node = std::make_unique<Node>(seams, config, identity);
   Q_RETURN_IF_ERROR(this->node->StartControl());
   started = true;

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "base/fault_point.h"
 #include "broker/broker.h"
 #include "broker/group/group_placement.h"
 #include "broker/replica/partition/partition.h"
@@ -308,7 +309,7 @@ void Simulation::StartStrangeClients() {
     options.seed = scenario_.seed;
     options.skipped = scenario_.faults.skipped;
     options.topic = StrangeTopic().name;
-    options.believes_answers = scenario_.believe_answers;
+    options.believes_answers = MUTANT("open-any-directory");
     // While a topic is away, others may make one of its name, and what is asked of it is refused.
     options.may_ask = [this] {
       return operators_.returner == nullptr || !operators_.returner->busy();
@@ -442,7 +443,7 @@ void Simulation::ReadEverything() {
 
 // What was refused made nothing.
 void Simulation::CheckTopics() {
-  if (scenario_.believe_answers) return;
+  if (MUTANT("open-any-directory")) return;
   std::set<std::string, std::less<>> known = {std::string(kOffsetsTopic),
                                               std::string(kTransactionTopic)};
   for (const TopicPlan& topic : Topics()) known.insert(topic.name);

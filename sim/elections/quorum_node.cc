@@ -52,8 +52,6 @@ RaftConfig QuorumNode::Config() const {
       return around_.listener.StateOf(id_, incarnation);
     };
   }
-  config.bugs = around_.scenario.raft_bugs;
-  config.storage_bugs = around_.scenario.broker_bugs.replicas.storage;
   return config;
 }
 

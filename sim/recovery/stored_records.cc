@@ -4,6 +4,7 @@
 
 #include "absl/strings/numbers.h"
 #include "base/check.h"
+#include "base/fault_point.h"
 #include "broker/broker.h"
 #include "broker/replica/log_dirs/kept_logs.h"
 #include "broker/replica/partition/partition_directory.h"
@@ -25,6 +26,7 @@ SimDisk::Tree ReplayedFilesOf(const SimNode& node, const std::string& log_dir) {
   SimFileSystem files(copy);
   QCHECK(files.CreateDirectories(log_dir).ok());
   copy.Replace(log_dir, tree);
+  const ScopedMutants none;  // A checker must not share the bug that it looks for.
   QCHECK(ReplayWal(files, log_dir).ok());
   return copy.Copy(log_dir);
 }

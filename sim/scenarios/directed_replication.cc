@@ -204,9 +204,7 @@ void A23(Stage& stage) {
   SimDisk disk(random);
   SimFileSystem files(disk);
   stage.Expect(files.CreateDirectories("/logs").ok(), "a directory");
-  LogOpenOptions options;
-  options.config.bugs = stage.scenario().broker_bugs.replicas.storage;
-  auto log = Log::Open(&files, "/logs/t-0", options);
+  auto log = Log::Open(&files, "/logs/t-0", {});
   stage.Expect(log.ok(), "a log");
   if (!log.ok()) return;
   int64_t next = 0;

@@ -48,7 +48,7 @@ absl::Status FlushJob::Run() const {
   FAILPOINT("storage.before_flush");
   for (const std::shared_ptr<File>& file : files_) {
     absl::Status synced = file->Sync();
-    if (!synced.ok() && retry_failed_sync_) synced = file->Sync();  // scenario H1
+    if (!synced.ok() && MUTANT("retry-failed-sync")) synced = file->Sync();  // scenario H1
     if (!synced.ok()) return synced;
   }
   FAILPOINT("storage.after_fsync");
@@ -170,7 +170,6 @@ DiskWork<FlushJob> FlushPlanner::Prepare(LogState& log) {
   job.truncations_ = log.bounds.truncations;
   job.epoch_version_ = log.epochs.version();
   job.refused_ = log.Usable();
-  job.retry_failed_sync_ = log.config.bugs.retry_failed_sync;
   if (!has_work) co_return std::move(job);
   AddSegments(log, &job);
   if (HasMarksToFlush(log)) job.files_.push_back(log.marks.file());

@@ -298,7 +298,7 @@ DiskWork<LogAppender::Results> LogAppender::AsLeader(LogState& log,
 
 void LogAppender::StageFollowerBatch(const RecordBatchView& batch, AppendResult* result) {
   const BatchFacts facts = BatchFacts::Of(batch, log_.segments.active().size() + staged_.bytes);
-  if (!log_.config.bugs.producers_not_replicated) {
+  if (!MUTANT("producers-not-replicated")) {
     StageProducer(batch, facts.base_offset, facts.max_timestamp, /*connection=*/0);
   }
   const std::string_view bytes = batch.bytes();
@@ -380,8 +380,7 @@ DiskWork<absl::StatusOr<AppendResult>> LogAppender::AsFollower(LogState& log, Sh
     refusal = appender.CheckFollows(base);
     if (!refusal.ok()) break;
     // Epochs that began here and got no record give way to what the leader sends.
-    if (is_first && !log.config.bugs.keep_conflicting_epochs)
-      log.epochs.TruncateFromEnd(log.bounds.end);
+    if (is_first && !MUTANT("keep-conflicting-epochs")) log.epochs.TruncateFromEnd(log.bounds.end);
     last_epoch = batch.leader_epoch();
     const Extent extent{batch.size_bytes(), 1, batch.last_offset(), batch.max_timestamp()};
     const bool rolls = !log.segments.empty() && appender.MustRoll(extent, /*now=*/0);

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/check.h"
+#include "base/fault_point.h"
 #include "base/status_macros.h"
 #include "storage/log/log_reader.h"
 
@@ -121,7 +122,6 @@ absl::StatusOr<std::shared_ptr<CompactionJob>> LogCompactor::Prepare(const LogSt
   plan.delete_retention_ms = policy.delete_retention_ms;
   plan.log = log.identity;
   plan.truncations = log.bounds.truncations;
-  plan.bugs = log.config.bugs;
   return std::make_shared<CompactionJob>(std::move(plan), keys);
 }
 
@@ -151,7 +151,6 @@ DiskWork<absl::StatusOr<std::shared_ptr<SwapJob>>> LogCompactor::PrepareSwap(Log
     co_return pinned;
   }
   swap->file_system_ = log.file_system;
-  swap->without_note_ = log.config.bugs.swap_without_note;
   swap->directory_ = log.directory;
   swap->marks_ = log.marks.file();
   swap->marks_version_ = log.marks.version();
@@ -212,8 +211,7 @@ DiskWork<absl::StatusOr<bool>> LogCompactor::Follow(LogState& log, Offset gaps_t
     // This replica's own compactions may have purged more than the leader's.
     marks.purged_to = std::max(marks.purged_to, purged_to);
   } else if (purged_to != marks.purged_to &&
-             log.bounds.end < std::max(purged_to, marks.purged_to) &&
-             !log.config.bugs.ignore_purges) {
+             log.bounds.end < std::max(purged_to, marks.purged_to) && !MUTANT("ignore-purges")) {
     co_return false;
   }
   if (marks == log.marks.get()) co_return true;

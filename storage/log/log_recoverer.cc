@@ -130,7 +130,7 @@ absl::Status LogRecoverer::ReadDirectory(const LogOpenOptions& options) {
       *marked_start_ < log_.bounds.start)
     log_.bounds.start = log_.bounds.end = log_.bounds.flushed = *marked_start_;
   Q_RETURN_IF_ERROR(CheckNothingIsGone());
-  if (log_.config.bugs.cut_flushed_damage) recovery_point_ = Offset(0);  // scenario G1
+  if (MUTANT("cut-flushed-damage")) recovery_point_ = Offset(0);  // scenario G1
   return CheckMetadata();
 }
 
@@ -138,7 +138,7 @@ absl::Status LogRecoverer::ReadDirectory(const LogOpenOptions& options) {
 absl::Status LogRecoverer::FinishEmptying() {
   const Offset start = mark_->start;
   const bool is_plausible = mark_->end == start && recovery_point_ <= start;
-  if (!is_plausible && !log_.config.bugs.trust_text_checkpoints) {
+  if (!is_plausible && !MUTANT("trust-text-checkpoints")) {
     return DamageError(log_.PathOf(kTruncationMarkName) + " does not match the log");
   }
   Q_RETURN_IF_ERROR(LoadSegments());
@@ -448,7 +448,7 @@ absl::Status LogRecoverer::CutAfterScan() {
   if (last.sealed()) Q_RETURN_IF_ERROR(last.Activate(log_.config.index_interval_bytes));
   if (bad.position < last.size()) {
     Q_RETURN_IF_ERROR(last.TruncateAt(bad.position, log_.config.index_interval_bytes,
-                                      log_.config.bugs.leave_what_lies_behind));
+                                      MUTANT("leave-what-lies-behind")));
   }
   return absl::OkStatus();
 }

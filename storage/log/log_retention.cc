@@ -137,7 +137,7 @@ DiskWork<absl::StatusOr<bool>> LogRetention::DeleteFirst() {
       std::ranges::count(log_.swapped_now, base) > 0) {
     co_return false;
   }
-  if (is_active && log_.config.bugs.reuse_offsets_of_emptied_log) {
+  if (is_active && MUTANT("reuse-offsets-of-emptied-log")) {
     log_.bounds.end = base;  // scenario A23
     Q_CO_RETURN_IF_ERROR(co_await LogTruncator::Empty(log_, base));
     co_return false;

@@ -18,7 +18,7 @@ LogState::LogState(FileSystem* files, std::string path, const LogConfig& initial
       config(initial),
       marks(files, PathOf(kCompactionMarksName)),
       flush_mark(files, PathOf(kFlushMarkName), initial.flush_mark) {
-  if (config.flush_mark && !config.bugs.trust_text_checkpoints) {
+  if (config.flush_mark && !MUTANT("trust-text-checkpoints")) {
     verifier = std::make_unique<LogVerifier>(files, &directory, &topic_id, &flush_mark);
   }
 }
@@ -56,8 +56,8 @@ std::string LogState::IssueManifest() {
 }
 
 void LogState::IndexDecided(const DecidedTransaction& decided, Segment* segment) {
-  if (!decided.aborted || config.bugs.forget_aborted) return;
-  if (config.bugs.lose_aborted_at_roll && decided.first_offset < segment->base()) return;
+  if (!decided.aborted || MUTANT("forget-aborted")) return;
+  if (MUTANT("lose-aborted-at-roll") && decided.first_offset < segment->base()) return;
   segment->NoteAborted(
       {decided.producer_id, decided.first_offset, decided.last_offset, decided.last_stable_offset});
 }

@@ -65,7 +65,7 @@ DiskWork<absl::Status> LogTruncator::DropFrom(LogState& log, Offset base) {
 absl::Status LogTruncator::TruncateTo(LogState& log, Offset end) {
   Q_RETURN_IF_ERROR(log.Usable());
   if (end >= log.bounds.end) {
-    if (!log.config.bugs.keep_conflicting_epochs) log.epochs.TruncateFromEnd(end);
+    if (!MUTANT("keep-conflicting-epochs")) log.epochs.TruncateFromEnd(end);
     return absl::OkStatus();
   }
   if (end < log.bounds.start) return Empty(log, end).Now();

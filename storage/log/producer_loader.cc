@@ -120,7 +120,7 @@ absl::Status LoadProducers(LogState& log, Offset newest, Offset rebuild_from,
   Q_RETURN_IF_ERROR(ReplayProducers(log, from, rebuild_from, corrupt));
   // An old snapshot may have some open that a compaction has taken the markers of.
   log.producers.EndTransactionsBelow(
-      log.config.bugs.forget_open_transactions ? Offset(INT64_MAX) : log.marks.get().purged_to);
+      MUTANT("forget-open-transactions") ? Offset(INT64_MAX) : log.marks.get().purged_to);
   return absl::OkStatus();
 }
 

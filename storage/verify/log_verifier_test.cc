@@ -6,10 +6,12 @@
 #include <algorithm>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "base/fault_point.h"
 #include "base/status_macros.h"
 #include "storage/damage.h"
 #include "storage/log_test_util.h"
@@ -303,14 +305,14 @@ TEST_F(LogVerifierTest, AKillLosesNothingOfMoreEpochsThanANoteHolds) {
 
 TEST_F(LogVerifierTest, ALogThatAnEarlierReleaseHasChangedOpensWhole) {
   Fill();
-  options_.config.bugs.trust_text_checkpoints = true;  // as that release
+  std::optional<ScopedMutants> earlier_release("trust-text-checkpoints");
   ASSERT_TRUE(Open(false).ok());
   ASSERT_TRUE(log_->TruncateTo(Offset(20)).ok());
   for (const int epoch : {13, 14, 15}) Append(epoch);
   ASSERT_TRUE(log_->IncrementLogStartOffset(Offset(14)).ok());
   ASSERT_TRUE(log_->DeleteOldSegments({}, 0)->Run().ok());
   const auto records = RecordsOf(*log_);
-  options_.config.bugs = {};
+  earlier_release.reset();
   for (int start = 0; start < 2; ++start) {
     ASSERT_TRUE(Open(false).ok());
     EXPECT_EQ(RecordsOf(*log_), records);
@@ -321,7 +323,8 @@ TEST_F(LogVerifierTest, VerificationAddsNoSyncToAStartAFailoverOrAStop) {
   std::map<bool, std::vector<int>> syncs;
   for (const bool verifies : {false, true}) {
     Restore({});
-    options_.config.bugs.trust_text_checkpoints = !verifies;
+    std::optional<ScopedMutants> mutant;
+    if (!verifies) mutant.emplace("trust-text-checkpoints");
     ASSERT_TRUE(Open(false).ok());
     std::vector<int>& counts = syncs[verifies] = {0};
     files_.set_hook([&counts](MemoryFileSystem::Op op, const std::string&) {

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/check.h"
+#include "base/fault_point.h"
 #include "base/status_macros.h"
 #include "storage/wal/wal_mark.h"
 
@@ -20,15 +21,14 @@ constexpr char kOfAnotherWal[] = " is from another run or another directory";
 // The groups of one generation.
 class GenerationReader {
  public:
-  GenerationReader(std::shared_ptr<File> file, const WalState& state, int64_t generation,
-                   const StorageBugSwitches& bugs)
-      : file_(std::move(file)), state_(state), generation_(generation), bugs_(bugs) {}
+  GenerationReader(std::shared_ptr<File> file, const WalState& state, int64_t generation)
+      : file_(std::move(file)), state_(state), generation_(generation) {}
 
   // Up to the first place without a valid group.
   absl::Status Visit(WalVisitor visit) {
     while (true) {
       Q_ASSIGN_OR_RETURN(const std::optional<WalGroupHeader> header, GroupAt(end_));
-      if (!header.has_value() || (header->generation != generation_ && !bugs_.wal_trusts_stale))
+      if (!header.has_value() || (header->generation != generation_ && !MUTANT("wal-trusts-stale")))
         return absl::OkStatus();
       Q_ASSIGN_OR_RETURN(std::string_view entries, Read(end_, header->bytes));
       entries.remove_prefix(kWalGroupHeaderBytes);
@@ -93,7 +93,6 @@ class GenerationReader {
   const std::shared_ptr<File> file_;
   const WalState& state_;
   const int64_t generation_;
-  const StorageBugSwitches& bugs_;
   int64_t end_ = 0;
   int64_t previous_bytes_ = 0;
   std::string buffer_;
@@ -107,8 +106,7 @@ std::string DescribeShortWal(const std::string& path, int64_t end) {
 }  // namespace
 
 absl::StatusOr<std::string> ReadWal(FileSystem& files, const std::string& directory,
-                                    const StorageBugSwitches& bugs, WalVisitor visit,
-                                    std::string_view suffix) {
+                                    WalVisitor visit, std::string_view suffix) {
   const std::string state_path = directory + "/" + kWalStateName + std::string(suffix);
   Q_ASSIGN_OR_RETURN(const std::optional<uint64_t> mark, ReadWalMark(files, directory));
   const bool is_named = suffix.empty() && mark.has_value();
@@ -127,7 +125,7 @@ absl::StatusOr<std::string> ReadWal(FileSystem& files, const std::string& direct
     }
     Q_ASSIGN_OR_RETURN(std::shared_ptr<File> file, files.Open(path, OpenMode::kRead));
     Q_ASSIGN_OR_RETURN(const int64_t size, file->Size());
-    GenerationReader reader(std::move(file), *state, generation, bugs);
+    GenerationReader reader(std::move(file), *state, generation);
     Q_RETURN_IF_ERROR(reader.Visit(visit));
     Q_ASSIGN_OR_RETURN(const bool continues, reader.Continues());
     if (continues || reader.end() < state->synced_bytes[i])
@@ -143,7 +141,7 @@ absl::StatusOr<std::string> ReadWal(FileSystem& files, const std::string& direct
     }
   }
   if (is_named && mark != state->nonce) fault = state_path + kOfAnotherWal;
-  return bugs.wal_ignores_faults ? "" : fault;
+  return MUTANT("wal-ignores-faults") ? "" : fault;
 }
 
 std::optional<uint64_t> ReadWalNonce(FileSystem& files, const std::string& directory) {

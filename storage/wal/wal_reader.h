@@ -16,7 +16,6 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/file_system.h"
-#include "storage/bug_switches.h"
 #include "storage/wal/wal_format.h"
 
 namespace quorate {
@@ -28,8 +27,7 @@ using WalVisitor = absl::FunctionRef<absl::Status(const WalEntry&, std::string_v
 // missing, reverted or corrupt; empty if nothing is. `suffix`: as given to RemoveWal, for a WAL
 // that was kept. ERRORS: as FileSystem or `visit`.
 absl::StatusOr<std::string> ReadWal(FileSystem& files, const std::string& directory,
-                                    const StorageBugSwitches& bugs, WalVisitor visit,
-                                    std::string_view suffix = {});
+                                    WalVisitor visit, std::string_view suffix = {});
 
 // The nonce in the state of the directory's WAL; nullopt if that cannot be read.
 std::optional<uint64_t> ReadWalNonce(FileSystem& files, const std::string& directory);

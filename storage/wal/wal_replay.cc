@@ -34,7 +34,6 @@ constexpr std::string_view kKeptWalEnding = ".kept-wal";
 
 // Which entries a replay applies.
 struct ReplayScope {
-  StorageBugSwitches bugs = {};
   MovedLogFinder find_moved = nullptr;
   bool creates_logs = false;
   // The WAL may be older than the logs.
@@ -135,9 +134,9 @@ class LogReplay {
     return file->WriteAt(position_ + static_cast<int64_t>(begin), {&piece, 1});
   }
 
-  absl::Status Finish(const StorageBugSwitches& bugs) {
+  absl::Status Finish() {
     Q_RETURN_IF_ERROR(WriteBuffer());
-    return bugs.wal_forgets_epochs ? absl::OkStatus() : NoteEpochs();
+    return MUTANT("wal-forgets-epochs") ? absl::OkStatus() : NoteEpochs();
   }
 
   const std::string& directory() const { return directory_; }
@@ -288,10 +287,10 @@ absl::StatusOr<WalReplay> ReplayScoped(FileSystem& files, const std::string& dir
     for (auto& [name, other] : logs) Q_RETURN_IF_ERROR(other.WriteBuffer());
     return absl::OkStatus();
   };
-  Q_ASSIGN_OR_RETURN(replay.fault, ReadWal(files, directory, scope.bugs, add, scope.suffix));
+  Q_ASSIGN_OR_RETURN(replay.fault, ReadWal(files, directory, add, scope.suffix));
   std::map<std::string, std::vector<std::string>> written;  // by log directory
   for (auto& [name, log] : logs) {
-    Q_RETURN_IF_ERROR(log.Finish(scope.bugs));
+    Q_RETURN_IF_ERROR(log.Finish());
     const bool was_flushed = log.known_flushed().end > Offset(0);
     if (log.was_absent() && was_flushed) replay.missing.push_back(name);
     if (log.was_absent() && !log.has_written()) replay.has_unapplied = true;
@@ -319,10 +318,8 @@ absl::StatusOr<WalReplay> ReplayCurrent(FileSystem& files, const std::string& di
 }  // namespace
 
 absl::StatusOr<WalReplay> ReplayWal(FileSystem& files, const std::string& directory,
-                                    const StorageBugSwitches& bugs,
                                     const MovedLogFinder& find_moved) {
-  return ReplayCurrent(files, directory,
-                       {.bugs = bugs, .find_moved = find_moved, .creates_logs = true});
+  return ReplayCurrent(files, directory, {.find_moved = find_moved, .creates_logs = true});
 }
 
 absl::StatusOr<WalReplay> ReplayWalIntoPresentLogs(FileSystem& files,

@@ -19,7 +19,6 @@
 #include "base/file_system.h"
 #include "base/ids.h"
 #include "base/uuid.h"
-#include "storage/bug_switches.h"
 
 namespace quorate {
 
@@ -51,7 +50,6 @@ using MovedLogFinder = std::function<std::string(const std::string& name)>;
 // Leaves the WAL in place; RemoveWal follows. REQUIRES: no log that it writes to is open.
 // DURABLE: when OK. ERRORS: as FileSystem.
 absl::StatusOr<WalReplay> ReplayWal(FileSystem& files, const std::string& directory,
-                                    const StorageBugSwitches& bugs = {},
                                     const MovedLogFinder& find_moved = nullptr);
 
 // The same for a tool that does not know the other log directories, and so creates no log.

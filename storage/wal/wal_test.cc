@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/fault_point.h"
 #include "storage/log.h"
 #include "storage/log_test_util.h"
 #include "storage/wal/wal_mark.h"
@@ -228,7 +229,8 @@ TEST(WalTest, TheNextGenerationVouchesForTheEndOfTheOneBefore) {
   world.LosePower();
   world.FlipByte("data/wal.0", 60);
   EXPECT_THAT(world.Fault(), HasSubstr("wal.0"));
-  EXPECT_THAT(ReplayWal(world.files, "data", {.wal_ignores_faults = true})->fault, IsEmpty());
+  const ScopedMutants mutant("wal-ignores-faults");
+  EXPECT_THAT(world.Fault(), IsEmpty());
 }
 
 TEST(WalTest, EachFileThatIsMissingOrOutdatedIsAFault) {
@@ -298,7 +300,7 @@ TEST(WalTest, AReplayFollowsALogThatWasMovedToAnotherDirectory) {
   ASSERT_TRUE(world.files.Rename("data/t-0", "other/t-0").ok());
   EXPECT_TRUE(absl::IsFailedPrecondition(EmptyWal(world.files, "data")));
   const auto find = [](const std::string&) { return std::string("other"); };
-  EXPECT_EQ(ReplayWal(world.files, "data", {}, find)->logs, 1);
+  EXPECT_EQ(ReplayWal(world.files, "data", find)->logs, 1);
   ASSERT_TRUE(world.files.Rename("other/t-0", "data/t-0").ok());
   ASSERT_TRUE(world.Open().ok());
   EXPECT_EQ(RecordsOf(*world.log, Offset(0)), WalWorld::Records({{0, "a"}, {1, "b"}}));

@@ -5,9 +5,11 @@
 #include <cstdlib>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "base/fault_point.h"
 #include "base/posix/own_binary.h"
 #include "cli/chaos/chaos_certificate.h"
 #include "cli/cluster/node_options.h"
@@ -23,17 +25,18 @@ namespace {
 constexpr char kMutant[] = "QUORATE_MUTANT";
 
 absl::Status Serve(const std::string& file) {
-  sim::Scenario scenario;
-  const char* const name = std::getenv(kMutant);
-  if (name != nullptr && !sim::ApplyMutant(name, &scenario)) {
-    return absl::InvalidArgumentError(absl::StrFormat("%s=%s: there is none", kMutant, name));
+  if (const char* const name = std::getenv(kMutant)) {
+    const std::vector<std::string_view> sites = sim::SitesOfMutant(name);
+    if (sites.empty()) {
+      return absl::InvalidArgumentError(absl::StrFormat("%s=%s: there is none", kMutant, name));
+    }
+    SetMutants(sites);  // RunServer starts the first thread that reads them.
   }
   NodeOptions node;
   node.file = file;
   absl::StatusOr<ServerConfig> config = ReadNodeConfig(node);
   if (!config.ok()) return config.status();
-  return RunServer(*std::move(config), "mutant",
-                   {scenario.raft_bugs, scenario.broker_bugs, scenario.controller_bugs});
+  return RunServer(*std::move(config), "mutant");
 }
 
 int Run(const std::vector<std::string>& words) {

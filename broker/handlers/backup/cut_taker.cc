@@ -6,19 +6,21 @@
 
 #include "absl/strings/str_format.h"
 #include "base/check.h"
+#include "base/fault_point.h"
 #include "broker/handlers/backup/cut_pause.h"
 #include "proto/quorate/controller.pb.h"
 
 namespace quorate {
 
-absl::Status KeepReportsOfLeaders(const MetadataImage& image, bool ignores_epochs, pb::Cut* cut) {
+absl::Status KeepReportsOfLeaders(const MetadataImage& image, pb::Cut* cut) {
   std::map<TopicPartition, pb::PartitionCut> reports;
   for (pb::PartitionCut& report : *cut->mutable_partitions()) {
     if (report.topic_id().size() != 16) continue;
     const TopicPartition id{Uuid::FromBytes(report.topic_id()), PartitionIndex(report.partition())};
     const PartitionState* const state = image.FindPartition(id);
-    if (ignores_epochs || (state != nullptr && state->leader == NodeId(report.leader()) &&
-                           state->leader_epoch == LeaderEpoch(report.leader_epoch())))
+    if (MUTANT("cut-ignores-epochs") ||
+        (state != nullptr && state->leader == NodeId(report.leader()) &&
+         state->leader_epoch == LeaderEpoch(report.leader_epoch())))
       reports[id] = std::move(report);
   }
   cut->clear_partitions();
@@ -29,7 +31,7 @@ absl::Status KeepReportsOfLeaders(const MetadataImage& image, bool ignores_epoch
       if (report == reports.end()) {
         problem = state.leader == kNoNode ? "has no leader" : "is not served by its leader yet";
       } else if (report->second.high_watermark() < report->second.epoch_start() &&
-                 !ignores_epochs) {
+                 !MUTANT("cut-ignores-epochs")) {
         problem = "has a new leader that still waits for enough in-sync replicas";
       }
       if (problem != nullptr)

@@ -30,7 +30,7 @@ namespace quorate {
 // Keeps one report for each partition of `image`: that of its leader, in its epoch.
 // ERRORS: kUnavailable naming a partition without such a report, or whose leader may not know all
 // that is committed.
-absl::Status KeepReportsOfLeaders(const MetadataImage& image, bool ignores_epochs, pb::Cut* cut);
+absl::Status KeepReportsOfLeaders(const MetadataImage& image, pb::Cut* cut);
 
 // How long brokers are asked to pause: twice the rehearsal, and twice that after each pause that
 // was too short.

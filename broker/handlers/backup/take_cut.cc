@@ -5,11 +5,11 @@
 #include <utility>
 #include <vector>
 
+#include "base/fault_point.h"
 #include "base/status_macros.h"
 #include "broker/control/broker_config.h"
 #include "broker/handlers/backup/cut_pause.h"
 #include "broker/handlers/backup/cut_taker.h"
-#include "broker/handlers/bug_switches.h"
 #include "broker/handlers/serve.h"
 #include "broker/replica/replica_api.h"
 #include "metadata/config/topic_defaults.h"
@@ -52,7 +52,6 @@ class CutHandler {
              std::get<BrokerLinks*>(parts), std::get<AdminCalls*>(parts), &pause_length_},
         config_(std::get<const BrokerConfig*>(parts)),
         replicas_(std::get<ReplicaApi*>(parts)),
-        bugs_(std::get<const RequestBugSwitches*>(parts)),
         pause_(env_.loop, replicas_->barriers()),
         pause_length_(config_->backup_pause_max) {}
 
@@ -101,7 +100,7 @@ class CutHandler {
     Q_RETURN_IF_ERROR(pause_.Pause(request.pause_id, request.holds_cleanup,
                                    std::min(asked, pause_length_.limit())));
     replicas_->AddLeadersTo(reports);
-    if (bugs_->cut_without_pause) replicas_->barriers()->commits.Open();
+    if (MUTANT("cut-without-pause")) replicas_->barriers()->commits.Open();
     return absl::OkStatus();
   }
 
@@ -118,7 +117,7 @@ class CutHandler {
   }
 
   absl::Status Complete(const MetadataImage& image, bool with_credentials, pb::Cut* cut) const {
-    Q_RETURN_IF_ERROR(KeepReportsOfLeaders(image, bugs_->cut_ignores_epochs, cut));
+    Q_RETURN_IF_ERROR(KeepReportsOfLeaders(image, cut));
     cut->set_cluster_id(config_->cluster_id);
     const auto add = [&](std::vector<std::string> records) {
       for (std::string& record : records) {
@@ -134,7 +133,6 @@ class CutHandler {
   const CutTaker::Env env_;
   const BrokerConfig* const config_;
   ReplicaApi* const replicas_;
-  const RequestBugSwitches* const bugs_;
   CutPause pause_;
   PauseLength pause_length_;
 };

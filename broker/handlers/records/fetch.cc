@@ -12,9 +12,9 @@
 #include <vector>
 
 #include "absl/container/inlined_vector.h"
+#include "base/fault_point.h"
 #include "broker/control/broker_config.h"
 #include "broker/control/image_view.h"
-#include "broker/handlers/bug_switches.h"
 #include "broker/handlers/connected_clients.h"
 #include "broker/handlers/records/client_rack.h"
 #include "broker/handlers/records/fetch_rights.h"
@@ -304,12 +304,11 @@ FetchSessionRequest ToSessionRequest(const FetchRequest& request, bool follower,
 }
 
 // Whether the client's rights to what it reads are looked at; `again`: after it waited for records.
-bool IsJudged(FetchCall& call, bool again, const RequestBugSwitches* bugs) {
+bool IsJudged(FetchCall& call, bool again) {
   Access& access = call.reply.access();
   if (access.IsOpen()) return false;
-  if (bugs == nullptr) return true;
-  if (again) return !bugs->parked_fetches_keep_rights;
-  const bool keeps = bugs->sessions_keep_rights && call.session.incremental;
+  if (again) return !MUTANT("parked-fetches-keep-rights");
+  const bool keeps = MUTANT("sessions-keep-rights") && call.session.incremental;
   if (keeps) access.NeedsNothing();
   return !keeps;
 }
@@ -337,15 +336,13 @@ FetchSpec SpecOfSender(const RequestContext& context, const FetchRequest& reques
 void Fetch(const RequestContext& context, const FetchRequest& request, Reply<FetchResponse> reply,
            const std::shared_ptr<ParkedFetches>& parked, const BrokerConfig* config,
            ImageView* images, ReplicaApi* replicas, FetchSessionCache* sessions,
-           ConnectedClients* clients, const RequestBugSwitches* bugs) {
-  const bool old_field =
-      context.version() < 15 && !(bugs != nullptr && bugs->ignore_old_replica_ids);
+           ConnectedClients* clients) {
+  const bool old_field = context.version() < 15 && !MUTANT("ignore-old-replica-ids");
   const int32_t replica = old_field ? request.replica_id : request.replica_state.replica_id;
   const bool follower = replica >= 0;
-  const bool believed = bugs != nullptr && bugs->believe_replica_ids;
   const NodeId proven = context.connection->node;
   const bool pretends = proven != kNoNode && proven != NodeId(replica);
-  if (follower && (!context.internal() || pretends) && !believed) {
+  if (follower && (!context.internal() || pretends) && !MUTANT("believe-replica-ids")) {
     return RefuseAll(context, request, KafkaError::kClusterAuthorizationFailed, std::move(reply));
   }
   if (request.cluster_id.has_value() && *request.cluster_id != config->cluster_id) {
@@ -370,7 +367,7 @@ void Fetch(const RequestContext& context, const FetchRequest& request, Reply<Fet
   spec.isolation = call->isolation;
   spec.partitions = std::move(call->session.partitions);
   spec.session = std::move(call->session.others);
-  if (IsJudged(*call, /*again=*/false, bugs)) {
+  if (IsJudged(*call, /*again=*/false)) {
     call->forbidden = TakeForbidden(*images->image(), call->reply.access(), &spec.partitions);
   }
   // An error is told at once.
@@ -381,10 +378,10 @@ void Fetch(const RequestContext& context, const FetchRequest& request, Reply<Fet
   if (context.quota != nullptr && context.quota->Limits(kFetchQuota))
     spec.max_bytes = std::min(spec.max_bytes, context.quota->FetchAllowance());
   spec.min_bytes = std::clamp(request.min_bytes, 0, spec.max_bytes);
-  auto answer = [call, parked, connection, bugs](FetchResult result) {
+  auto answer = [call, parked, connection](FetchResult result) {
     const bool has_waited = call->parked_as != FetchId::kNone;
     if (has_waited) parked->Remove(connection, call->parked_as);
-    if (has_waited && IsJudged(*call, /*again=*/true, bugs)) {
+    if (has_waited && IsJudged(*call, /*again=*/true)) {
       HideForbidden(*call->images->image(), call->reply.access(), &result.partitions);
     }
     RespondToFetch(*call, std::move(result));
@@ -406,11 +403,10 @@ void ServeFetch(HandlerRegistry& registry, const BrokerParts& parts) {
   registry.Register<FetchRequest, FetchResponse>(
       Listeners::kBoth, Rights::kAsked,
       [parked, replicas, sessions, clients = &registry.connected(),
-       config = std::get<const BrokerConfig*>(parts), images = std::get<ImageView*>(parts),
-       bugs = std::get<const RequestBugSwitches*>(parts)](
+       config = std::get<const BrokerConfig*>(parts), images = std::get<ImageView*>(parts)](
           const RequestContext& context, const FetchRequest& request, Reply<FetchResponse> reply) {
         Fetch(context, request, std::move(reply), parked, config, images, replicas, sessions,
-              clients, bugs);
+              clients);
       });
 }
 

@@ -12,8 +12,8 @@
 
 #include "absl/container/inlined_vector.h"
 #include "base/event_loop.h"
+#include "base/fault_point.h"
 #include "broker/control/image_view.h"
-#include "broker/handlers/bug_switches.h"
 #include "broker/handlers/connected_clients.h"
 #include "broker/handlers/serve.h"
 #include "broker/handlers/topic_rights.h"
@@ -267,7 +267,7 @@ void AppendAdmitted(ReplicaApi* replicas, TransactionGate* gate,
 
 void Produce(const RequestContext& context, ProduceRequest request, Reply<ProduceResponse> reply,
              EventLoop* loop, ImageView* images, ReplicaApi* replicas, TransactionGate* gate,
-             ConnectedClients* clients, const RequestBugSwitches* bugs) {
+             ConnectedClients* clients) {
   auto gather = std::make_shared<Gather>(context, loop, images, &clients->stuck(), request.acks,
                                          std::move(reply));
   const auto refusal = RefusalOf(request);
@@ -296,7 +296,7 @@ void Produce(const RequestContext& context, ProduceRequest request, Reply<Produc
       }
     }
   }
-  if (bugs != nullptr && bugs->write_without_rights) {
+  if (MUTANT("write-without-rights")) {
     gather->reply.access().NeedsNothing();
   } else {
     TakeBackForbidden(request, refusal.first != KafkaError::kNone, *image, *gather, &pieces);

@@ -11,6 +11,7 @@
 
 #include "base/check.h"
 #include "base/event_loop.h"
+#include "base/fault_point.h"
 
 namespace quorate {
 
@@ -23,7 +24,7 @@ struct RelayedConnection::Relay {
   std::vector<SharedBytes> inbox;       // of one loan; not yet delivered
   std::optional<absl::Status> end;      // follows the inbox
   std::vector<OutPiece> outbox;         // of this turn, or while the stream returns
-  std::vector<OutPiece> last_response;  // only for ConnectionBugSwitches
+  std::vector<OutPiece> last_response;  // only for the mutant respond-to-next-connection
   size_t unaccepted_bytes = 0;          // sent, and in no report yet
   size_t unsent_bytes = 0;              // by the last report
   bool input_ended = false;             // follows the inbox; not yet delivered
@@ -91,14 +92,14 @@ void RelayedConnection::HandOver() {
     loan = handler_->LendBuffer();
   const bool sends = std::exchange(relay.has_sent, false);
   if (!sends && !loan.has_value()) return;
-  if (sends && loops_->bugs().respond_to_next_connection) relay.last_response = relay.outbox;
+  if (sends && MUTANT("respond-to-next-connection")) relay.last_response = relay.outbox;
   Task task = [pump = relay.pump, sends, pieces = std::exchange(relay.outbox, {}),
                loan = std::move(loan)]() mutable {
     if (sends) pump->Send(std::move(pieces));
     if (loan.has_value()) pump->Read(*std::move(loan));
   };
   EventLoop* const loop = relay.slot->loop;
-  if (loops_->bugs().reorder_posts && period_bytes_ % 2 == 0) {
+  if (MUTANT("reorder-posts") && period_bytes_ % 2 == 0) {
     return loop->Post(
         [loop, task = std::move(task)]() mutable { loop->RunAfter(Millis(5), std::move(task)); });
   }

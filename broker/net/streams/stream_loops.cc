@@ -41,9 +41,8 @@ class RelayedNetwork final : public Network {
 
 }  // namespace
 
-StreamLoops::StreamLoops(EventLoop* data_loop, StreamLoopOptions options,
-                         const ConnectionBugSwitches& bugs)
-    : data_loop_(data_loop), options_(std::move(options)), bugs_(bugs) {
+StreamLoops::StreamLoops(EventLoop* data_loop, StreamLoopOptions options)
+    : data_loop_(data_loop), options_(std::move(options)) {
   for (EventLoop* const loop : options_.loops) {
     QCHECK(loop != data_loop_);
     slots_.push_back(std::make_shared<Slot>(Slot{loop}));

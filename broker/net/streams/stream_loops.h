@@ -16,7 +16,6 @@
 
 #include "base/clock.h"
 #include "base/network.h"
-#include "broker/net/bug_switches.h"
 
 namespace quorate {
 
@@ -35,11 +34,10 @@ class StreamLoops {
   // Each connection on a stream loop shares its slot, so the use count is the loop's load.
   struct Slot {
     EventLoop* loop = nullptr;
-    std::vector<OutPiece> stale_response = {};  // only for ConnectionBugSwitches
+    std::vector<OutPiece> stale_response = {};  // only for the mutant respond-to-next-connection
   };
 
-  StreamLoops(EventLoop* data_loop, StreamLoopOptions options,
-              const ConnectionBugSwitches& bugs = {});
+  StreamLoops(EventLoop* data_loop, StreamLoopOptions options);
 
   // Without stream loops, returns `network` itself. `network` belongs to the data loop.
   Network* Wrap(Network* network);
@@ -51,12 +49,10 @@ class StreamLoops {
 
   EventLoop* data_loop() const { return data_loop_; }
   const StreamLoopOptions& options() const { return options_; }
-  const ConnectionBugSwitches& bugs() const { return bugs_; }
 
  private:
   EventLoop* const data_loop_;
   const StreamLoopOptions options_;
-  const ConnectionBugSwitches bugs_;
   std::vector<std::shared_ptr<Slot>> slots_;
   std::vector<std::unique_ptr<Network>> networks_;
 };

@@ -6,6 +6,7 @@
 
 #include "base/check.h"
 #include "base/event_loop.h"
+#include "base/fault_point.h"
 
 namespace quorate {
 namespace {
@@ -21,7 +22,7 @@ VerifiedReads::VerifiedReads(std::shared_ptr<PartitionEnv> env, const LogSeat& s
 absl::StatusOr<std::optional<LogReadResult>> VerifiedReads::Read(const Request& request) {
   QCHECK(seat_.log() != nullptr);
   const Log& log = *seat_.log();
-  if (env_->bugs.send_unverified)
+  if (MUTANT("send-unverified"))
     return log.Read(request.from, request.upper, request.max_bytes, request.at_least_one);
   const MonoTime now = env_->loop->Now();
   absl::StatusOr<LogReadResult> read =

@@ -3,13 +3,14 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/fault_point.h"
 
 namespace quorate {
 
 void Following::Begin(NodeId leader) {
   has_adopted_producers_ = false;
   const NodeId before = std::exchange(followed_, leader);
-  if (bugs_.skip_check_of_same_leader) compares_epochs_ = before != leader;
+  if (MUTANT("skip-check-of-same-leader")) compares_epochs_ = before != leader;
 }
 
 std::optional<FetchPartition> Following::NextFetch(LeaderEpoch epoch, Offset high_watermark) const {
@@ -47,7 +48,7 @@ void Following::LookFromAfar(FetchPartition* fetch) const {
 void Following::OnCompared(LeaderEpoch epoch, bool has_records) {
   compared_epoch_ = epoch;
   is_refused_ = false;
-  if (bugs_.forget_epoch_after_empty_answer) compares_epochs_ = has_records;
+  if (MUTANT("forget-epoch-after-empty-answer")) compares_epochs_ = has_records;
 }
 
 bool Following::HasBegunSincePurges(LeaderEpoch epoch, Offset compacted_to, Offset purged_to) {

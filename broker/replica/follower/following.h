@@ -16,7 +16,6 @@
 #include <utility>
 
 #include "base/ids.h"
-#include "broker/replica/bug_switches.h"
 #include "broker/replica/maintenance/space_shortage.h"
 #include "broker/replica/partition/log_seat.h"
 #include "broker/replica/replica_requests.h"
@@ -26,9 +25,8 @@ namespace quorate {
 class Following {
  public:
   // All arguments outlive this object.
-  Following(const TopicPartition& partition, const LogSeat& seat, const SpaceShortage& shortage,
-            const ReplicaBugSwitches& bugs)
-      : partition_(partition), seat_(seat), shortage_(shortage), bugs_(bugs) {}
+  Following(const TopicPartition& partition, const LogSeat& seat, const SpaceShortage& shortage)
+      : partition_(partition), seat_(seat), shortage_(shortage) {}
 
   // The replica follows `leader` from now on; it may have followed the same one before.
   void Begin(NodeId leader);
@@ -77,7 +75,6 @@ class Following {
   const TopicPartition partition_;
   const LogSeat& seat_;
   const SpaceShortage& shortage_;
-  const ReplicaBugSwitches& bugs_;
   LeaderEpoch compared_epoch_ = kNoLeaderEpoch;  // its leader has all records of this log
   bool look_due_ = false;
   bool is_level_ = false;
@@ -86,7 +83,7 @@ class Following {
   // Since when, and from the leader of which epoch, this log has been a copy from its start on.
   LeaderEpoch copied_epoch_ = kNoLeaderEpoch;
   Offset copied_after_{0};  // `compacted_to` when the log was empty, in copied_epoch_
-  // For simulated mistakes only.
+  // Only for the mutants skip-check-of-same-leader and forget-epoch-after-empty-answer.
   NodeId followed_ = kNoNode;  // of this role or the one before
   bool compares_epochs_ = true;
 };

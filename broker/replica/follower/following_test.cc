@@ -37,7 +37,7 @@ struct FollowingTest : ::testing::Test, testing::SeatWorld, SpaceShortage::Owner
   NoController controller;
   PartitionState image;
   SpaceShortage shortage{env, id, this};
-  Following following{id, seat, shortage, env->bugs};
+  Following following{id, seat, shortage};
 };
 
 TEST_F(FollowingTest, AFetchGoesOnWhereTheLogEndsAndNamesItsLastEpoch) {

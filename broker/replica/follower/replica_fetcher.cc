@@ -62,7 +62,7 @@ void ReplicaFetcher::Add(const std::shared_ptr<Partition>& partition) {
 void ReplicaFetcher::Remove(const TopicPartition& partition) {
   const auto entry = entries_.find(partition);
   if (entry == entries_.end()) return;
-  if (env_->bugs.accept_answer_after_leaving) left_[partition] = entry->second.partition;
+  if (MUTANT("accept-answer-after-leaving")) left_[partition] = entry->second.partition;
   entries_.erase(entry);
   touched_.insert(partition);
   flushing_.erase(partition);

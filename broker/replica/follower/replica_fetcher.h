@@ -59,7 +59,6 @@ struct FetcherEnv {
   // out; 0: for ever. With several disks, a stalled one must not hold up the others.
   Micros flush_patience{0};
   LostLeaders* lost_leaders = nullptr;
-  ReplicaBugSwitches bugs;
 };
 
 class ReplicaFetcher {
@@ -142,7 +141,7 @@ class ReplicaFetcher {
   bool sessionless_ = false;   // the leader gave no session
   Requests sent_;              // the session as sent
   Requests answered_;          // the session as of the last answer
-  // Partitions that left, for a simulated mistake only (ReplicaBugSwitches, A11).
+  // Partitions that left, only for the mutant accept-answer-after-leaving.
   std::map<TopicPartition, std::weak_ptr<Partition>> left_;
   std::deque<InFlight> in_flight_;
   bool send_posted_ = false;

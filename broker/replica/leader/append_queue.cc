@@ -41,7 +41,7 @@ bool AppendQueue::Read(const IntakeRules& rules, Entry* entry) {
         *reading = std::move(intake);
         on_ready_();
       }));
-  if (validation_.is_not_awaited) entry->intake = Intake{absl::OkStatus(), batch, {}, true};
+  if (MUTANT("append-before-validation")) entry->intake = Intake{absl::OkStatus(), batch, {}, true};
   return entry->intake.has_value();
 }
 

@@ -46,7 +46,6 @@ class AppendQueue {
     // A dedicated pool gets every batch that is worth a handover. A shared one gets only those that
     // would hold up the loop for milliseconds.
     bool is_dedicated = false;
-    bool is_not_awaited = false;  // ReplicaBugSwitches::append_before_validation
   };
 
   // `on_ready` runs when Take may return more appends than before.

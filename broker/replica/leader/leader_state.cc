@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/check.h"
+#include "base/fault_point.h"
 #include "proto/kafka/status_to_error.h"
 
 namespace quorate {
@@ -24,13 +25,12 @@ bool IsRefusal(KafkaError error) {
 
 LeaderState::LeaderState(NodeId self, const TopicPartition& partition, const PartitionState& state,
                          Offset epoch_start, Offset high_watermark, Micros lag_max, MonoTime now,
-                         const ReplicaBugSwitches& bugs, InheritedTail tail)
+                         InheritedTail tail)
     : self_(self),
       partition_(partition),
       leader_epoch_(state.leader_epoch),
       epoch_start_(epoch_start),
       lag_max_(lag_max),
-      bugs_(bugs),
       replication_factor_(state.replication_factor()),
       high_watermark_(high_watermark),
       partition_epoch_(state.partition_epoch),
@@ -139,14 +139,14 @@ bool LeaderState::MayJoin(const Replica& replica, BrokerLookup brokers) const {
   for (const auto* const unusable : {broker.failed_directories, broker.stalled_directories}) {
     if (unusable != nullptr && std::ranges::count(*unusable, replica.directory) > 0) return false;
   }
-  return (broker.active || bugs_.propose_fenced_members) &&
-         (replica.epoch == broker.epoch || bugs_.ignore_broker_epochs);
+  return (broker.active || MUTANT("admit-fenced-members")) &&
+         (replica.epoch == broker.epoch || MUTANT("ignore-broker-epochs"));
 }
 
 bool LeaderState::AdvanceHighWatermark(Offset own_end, Offset leader_end, int32_t min_isr,
                                        MonoTime now, BrokerLookup brokers) {
   QCHECK_LE(own_end, leader_end);
-  if (!HasMinIsr(min_isr) && !bugs_.ignore_min_isr) return false;
+  if (!HasMinIsr(min_isr) && !MUTANT("ignore-min-isr")) return false;
   if (is_isr_unconfirmed_) return false;
   Offset next = own_end;
   for (const Replica& replica : replicas_) {
@@ -171,7 +171,7 @@ std::optional<IsrProposal> LeaderState::MaybePropose(Offset leader_end, MonoTime
     if (member != self_) {
       const Replica* replica = Find(member);
       const bool lags = replica == nullptr ||
-                        (brokers(member).fenced && !bugs_.propose_fenced_members) ||
+                        (brokers(member).fenced && !MUTANT("admit-fenced-members")) ||
                         !IsCaughtUp(*replica, leader_end, now);
       if (lags) {
         changed = true;
@@ -181,11 +181,12 @@ std::optional<IsrProposal> LeaderState::MaybePropose(Offset leader_end, MonoTime
     proposal.isr.push_back(IsrMember{member, kNoBrokerEpoch});
   }
   for (const Replica& replica : replicas_) {
-    const bool reached = replica.end >= epoch_start_ || bugs_.join_before_epoch_start;
+    const bool reached = replica.end >= epoch_start_ || MUTANT("join-before-epoch-start");
     if (InIsr(replica.id) || !reached || replica.end < std::max(high_watermark_, join_from_))
       continue;
     // Whoever lags would be put out again at once.
-    const bool caught_up = IsCaughtUp(replica, leader_end, now) || bugs_.join_before_epoch_start;
+    const bool caught_up =
+        IsCaughtUp(replica, leader_end, now) || MUTANT("join-before-epoch-start");
     if (!MayJoin(replica, brokers) || !caught_up) continue;
     proposal.isr.push_back(IsrMember{replica.id, replica.epoch});
     changed = true;

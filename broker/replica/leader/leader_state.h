@@ -20,7 +20,6 @@
 #include "absl/functional/function_ref.h"
 #include "base/clock.h"
 #include "base/ids.h"
-#include "broker/replica/bug_switches.h"
 #include "broker/replica/leader/inherited_tail.h"
 #include "broker/replica/leader/isr_updater.h"
 #include "metadata/metadata_image.h"
@@ -58,7 +57,7 @@ class LeaderState {
   // `now`.
   LeaderState(NodeId self, const TopicPartition& partition, const PartitionState& state,
               Offset epoch_start, Offset high_watermark, Micros lag_max, MonoTime now,
-              const ReplicaBugSwitches& bugs = {}, InheritedTail tail = {});
+              InheritedTail tail = {});
 
   // The image's state of the same leader epoch. Ignored if its partition epoch is not newer than
   // the committed one, except for the replicas. A newer one ends the pending proposal.
@@ -151,7 +150,6 @@ class LeaderState {
   const LeaderEpoch leader_epoch_;
   const Offset epoch_start_;
   const Micros lag_max_;
-  const ReplicaBugSwitches bugs_;
   const size_t replication_factor_;  // another one begins a leader epoch
   Offset high_watermark_;
   Offset join_from_{0};

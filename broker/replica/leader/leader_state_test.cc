@@ -36,7 +36,7 @@ class LeaderStateTest : public ::testing::Test {
   LeaderState Make(int64_t epoch_start = 100, int64_t high_watermark = 90,
                    InheritedTail tail = {}) {
     return LeaderState(NodeId(1), kId, image_, Offset(epoch_start), Offset(high_watermark), kLag,
-                       now_, {}, tail);
+                       now_, tail);
   }
   LeaderState Inherit(int last_epoch) {
     return Make(100, 90, InheritedTail(Offset(100), LeaderEpoch(last_epoch), image_.leader_epoch));

@@ -48,12 +48,12 @@ void Leading::Begin(const PartitionState& state) {
   QCHECK(seat_.log() != nullptr);
   QCHECK_EQ(state.leader, env_->broker);
   InheritedTail tail;
-  if (env_->candidates_known && state.replicas.size() > 1 && !env_->bugs.hide_skipped_epochs) {
+  if (env_->candidates_known && state.replicas.size() > 1 && !MUTANT("hide-skipped-epochs")) {
     const std::optional<LeaderEpoch> last = seat_.log()->EpochAt(log_end() - 1);
     tail = InheritedTail(log_end(), last.value_or(state.leader_epoch), state.leader_epoch);
   }
   state_.emplace(env_->broker, partition_, state, log_end(), owner_->high_watermark(),
-                 env_->lag_max, env_->loop->Now(), env_->bugs, tail);
+                 env_->lag_max, env_->loop->Now(), tail);
   isr_.BeginEpoch();
   log_starts_.clear();
   acked_end_ = Offset(0);
@@ -112,7 +112,7 @@ void Leading::End() {
 
 bool Leading::HasMinIsr() const {
   QCHECK(leads());
-  return state_->HasMinIsr(config_.min_isr) || env_->bugs.ignore_min_isr;
+  return state_->HasMinIsr(config_.min_isr) || MUTANT("ignore-min-isr");
 }
 
 // --- What lets the high watermark rise ---
@@ -200,8 +200,7 @@ void Leading::Acknowledge(AppendQueue::Entry&& append, Offset needed, AppendOutc
                        });
     return;
   }
-  if (append.request.acks != -1 || needed <= owner_->high_watermark() ||
-      env_->bugs.ack_before_isr) {
+  if (append.request.acks != -1 || needed <= owner_->high_watermark() || MUTANT("ack-before-isr")) {
     append.done(std::move(outcome));
     return;
   }

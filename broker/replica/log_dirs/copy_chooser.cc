@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/check.h"
+#include "base/fault_point.h"
 #include "broker/replica/log_dirs/kept_logs.h"
 #include "storage/log.h"
 
@@ -121,7 +122,7 @@ void ChooseCopy(LogPlaces& places, RestorableLogs& restorable, const LogName& na
   std::vector<LogDirectory*> all = catalogue.SparesOf(directory_name);
   all.insert(all.begin(), catalogue.DirectoryOf(directory_name));
   LogDirectory* const stated = places.directories.ById(wanted);
-  if (places.bugs.trust_stale_copy) all.resize(1);
+  if (MUTANT("trust-stale-copy")) all.resize(1);
   if (std::ranges::count(all, stated) > 0) all = {stated};
   std::vector<CopyCandidate> candidates;
   for (LogDirectory* const directory : all) {

@@ -9,13 +9,12 @@
 namespace quorate {
 
 LogDirectories::LogDirectories(const LogDirsEnv& env, LogDirectory::Owner* owner,
-                               const LogCatalogue& catalogue, const std::vector<std::string>& paths,
-                               const StorageBugSwitches& bugs)
+                               const LogCatalogue& catalogue, const std::vector<std::string>& paths)
     : catalogue_(catalogue) {
   for (size_t i = 0; i < paths.size(); ++i) {
     const Uuid id = i < env.directory_ids.size() ? env.directory_ids[i] : Uuid();
-    all_.push_back(std::make_unique<LogDirectory>(env, owner, paths[i], id,
-                                                  static_cast<int>(paths.size()), bugs));
+    all_.push_back(
+        std::make_unique<LogDirectory>(env, owner, paths[i], id, static_cast<int>(paths.size())));
   }
 }
 

@@ -25,7 +25,7 @@ class LogDirectories {
 
   // All arguments but `paths` outlive this.
   LogDirectories(const LogDirsEnv& env, LogDirectory::Owner* owner, const LogCatalogue& catalogue,
-                 const std::vector<std::string>& paths, const StorageBugSwitches& bugs = {});
+                 const std::vector<std::string>& paths);
 
   List::const_iterator begin() const { return all_.begin(); }
   List::const_iterator end() const { return all_.end(); }

@@ -7,6 +7,7 @@
 
 #include "base/check.h"
 #include "base/event_loop.h"
+#include "base/fault_point.h"
 #include "base/status_macros.h"
 #include "broker/replica/log_dirs/shutdown_mark.h"
 
@@ -28,8 +29,9 @@ BrokerEpoch ParseCleanMark(std::string_view text) {
 
 // Sets `failed` if the file cannot be read.
 OffsetCheckpointFile::Offsets ReadCheckpoint(FileSystem* file_system, const std::string& path,
-                                             bool verifies, bool* failed) {
-  auto offsets = OffsetCheckpointFile(file_system, path).Read(verifies);
+                                             bool* failed) {
+  auto offsets =
+      OffsetCheckpointFile(file_system, path).Read(/*verifies=*/!MUTANT("trust-text-checkpoints"));
   if (offsets.ok()) return *std::move(offsets);
   LOG(WARNING) << path << ": ignored: " << offsets.status();
   *failed = true;
@@ -51,7 +53,7 @@ int64_t MaxHeldBytes(const LogDirsEnv& env, int count) {
 }  // namespace
 
 LogDirectory::LogDirectory(const LogDirsEnv& env, Owner* owner, std::string path, const Uuid& id,
-                           int count, const StorageBugSwitches& bugs)
+                           int count)
     : env_(env),
       owner_(owner),
       path_(std::move(path)),
@@ -60,8 +62,7 @@ LogDirectory::LogDirectory(const LogDirsEnv& env, Owner* owner, std::string path
               static_cast<int64_t>(count)),
       wal_(env.loop, this,
            std::make_shared<WalWriter>(env.file_system, path_,
-                                       env.random != nullptr ? env.random->Next() : 0),
-           bugs) {
+                                       env.random != nullptr ? env.random->Next() : 0)) {
   if (count == 1) return;
   pool_share_.emplace(env.pool, count + 1);  // one part is for work that has no directory
   if (env.read_pool != nullptr) read_share_.emplace(env.read_pool, count);
@@ -85,17 +86,15 @@ void LogDirectory::Hang(const absl::Status& why) {
   owner_->OnJobEnded();
 }
 
-LogDirectory::Loaded LogDirectory::Load(const std::vector<std::string>& names,
-                                        const ReplicaBugSwitches& bugs) {
+LogDirectory::Loaded LogDirectory::Load(const std::vector<std::string>& names) {
   if (env_.notes != nullptr) noted_by_ = env_.notes->Of(path_).served_by;
   bool failed = false;
   const auto read = [&](const char* name) {
-    return ReadCheckpoint(env_.file_system, path_ + "/" + name,
-                          !bugs.storage.trust_text_checkpoints, &failed);
+    return ReadCheckpoint(env_.file_system, path_ + "/" + name, &failed);
   };
-  const auto with_ids = [&bugs](const OffsetCheckpointFile::Offsets& entries) {
+  const auto with_ids = [](const OffsetCheckpointFile::Offsets& entries) {
     CheckpointedOffsets::Offsets offsets = CheckpointedOffsets::FromFile(entries);
-    if (!bugs.trust_offsets_by_name) return offsets;
+    if (!MUTANT("trust-offsets-by-name")) return offsets;
     for (auto& [key, stored] : offsets) stored.topic_id = Uuid();
     return offsets;
   };
@@ -106,7 +105,7 @@ LogDirectory::Loaded LogDirectory::Load(const std::vector<std::string>& names,
   offsets_.high_watermarks = with_ids(read(kHighWatermarkCheckpointName));
   const OffsetCheckpointFile::Offsets log_starts = read(kLogStartCheckpointName);
   offsets_.log_starts = with_ids(log_starts);
-  Loaded loaded{ClaimCleanMark(recovery_points, log_starts, bugs), !failed};
+  Loaded loaded{ClaimCleanMark(recovery_points, log_starts), !failed};
   if (is_clean_ && !has_recovery_points) {
     // A clean shutdown writes them, and only they show that a log is missing.
     LOG(WARNING) << path_ << "/" << kRecoveryPointCheckpointName
@@ -118,19 +117,19 @@ LogDirectory::Loaded LogDirectory::Load(const std::vector<std::string>& names,
 }
 
 BrokerEpoch LogDirectory::ClaimCleanMark(const OffsetCheckpointFile::Offsets& recovery_points,
-                                         const OffsetCheckpointFile::Offsets& log_starts,
-                                         const ReplicaBugSwitches& bugs) {
+                                         const OffsetCheckpointFile::Offsets& log_starts) {
   const std::string path = path_ + "/" + kCleanMarkName;
   if (hangs() || !env_.file_system->Exists(path)) return kNoBrokerEpoch;
   const auto text = env_.file_system->ReadFile(path, 4096);
-  const bool matches = text.ok() && (bugs.storage.trust_text_checkpoints ||
+  const bool matches = text.ok() && (MUTANT("trust-text-checkpoints") ||
                                      ShutdownMarkMatches(*text, recovery_points));
   LOG_IF(WARNING, text.ok() && !matches)
       << path << " does not match " << kRecoveryPointCheckpointName
       << ", so the last shutdown counts as unclean";
   // A mark that stays would vouch for what this run leaves behind.
-  const absl::Status removed =
-      bugs.keep_clean_mark ? absl::OkStatus() : env_.file_system->Remove(path);  // scenario G11
+  const absl::Status removed = MUTANT("keep-clean-mark")
+                                   ? absl::OkStatus()
+                                   : env_.file_system->Remove(path);  // scenario G11
   is_clean_ = matches && removed.ok();
   names_starts_ = matches && text->find(ShutdownMarkStarts(log_starts)) != std::string::npos;
   if (!removed.ok()) Fail(removed);

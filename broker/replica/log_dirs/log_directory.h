@@ -18,7 +18,6 @@
 #include "absl/status/statusor.h"
 #include "base/guard.h"
 #include "base/pool_share.h"
-#include "broker/replica/bug_switches.h"
 #include "broker/replica/log_dirs/checkpointed_offsets.h"
 #include "broker/replica/log_dirs/hang_waiters.h"
 #include "broker/replica/log_dirs/log_dirs_env.h"
@@ -47,8 +46,7 @@ class LogDirectory {
   };
 
   // `env` and `owner` outlive this. `id` may be zero. The broker has `count` directories.
-  LogDirectory(const LogDirsEnv& env, Owner* owner, std::string path, const Uuid& id, int count,
-               const StorageBugSwitches& bugs = {});
+  LogDirectory(const LogDirsEnv& env, Owner* owner, std::string path, const Uuid& id, int count);
 
   const std::string& path() const { return path_; }
   const Uuid& id() const { return id_; }
@@ -62,7 +60,7 @@ class LogDirectory {
   };
   // Reads the checkpoints, and removes the clean-shutdown mark. `names`: the directory's entries.
   // BLOCKS.
-  Loaded Load(const std::vector<std::string>& names, const ReplicaBugSwitches& bugs);
+  Loaded Load(const std::vector<std::string>& names);
   // The process that the directory's note named at the start; zero: none.
   const Uuid& noted_by() const { return noted_by_; }
   // Whether the logs that were found here need no recovery.
@@ -146,8 +144,7 @@ class LogDirectory {
   void EndJob();
   void StopUsing(const absl::Status& why);
   BrokerEpoch ClaimCleanMark(const OffsetCheckpointFile::Offsets& recovery_points,
-                             const OffsetCheckpointFile::Offsets& log_starts,
-                             const ReplicaBugSwitches& bugs);
+                             const OffsetCheckpointFile::Offsets& log_starts);
   void StartWrite();
 
   const LogDirsEnv& env_;

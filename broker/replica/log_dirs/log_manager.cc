@@ -11,8 +11,8 @@
 namespace quorate {
 
 LogManager::LogManager(LogDirsEnv env, const std::vector<std::string>& directories,
-                       Micros checkpoint_interval, const ReplicaBugSwitches& bugs)
-    : places_(std::move(env), bugs, this, directories, [this] { MaybeClose(); }),
+                       Micros checkpoint_interval)
+    : places_(std::move(env), this, directories, [this] { MaybeClose(); }),
       checkpoints_(places_, checkpoint_interval, [this] { restorable_.WatchSpace(); }) {}
 
 bool LogManager::idle() const {

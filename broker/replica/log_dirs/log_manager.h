@@ -30,9 +30,8 @@ namespace quorate {
 // The log directories of one broker.
 class LogManager final : public LogDirectory::Owner {
  public:
-  // `bugs`: simulated mistakes.
   LogManager(LogDirsEnv env, const std::vector<std::string>& directories,
-             Micros checkpoint_interval, const ReplicaBugSwitches& bugs = {});
+             Micros checkpoint_interval);
 
   // See ReplicaManager::Start.
   absl::StatusOr<BrokerEpoch> Start() { return places_.Load(); }

@@ -27,7 +27,6 @@ struct LogOpener::Job {
   std::function<absl::Status()> note;  // writes the directory's note: before a first log
   std::shared_ptr<DirectoryListing> listing = nullptr;  // of `parent`; may be null
   bool needs_files = false;                             // even while it is empty
-  bool trusts_any_start = false;                        // see trust_offsets_by_name
   std::shared_ptr<WalWriter> wal = nullptr;
 };
 
@@ -59,7 +58,8 @@ LogOpener::Result LogOpener::Job::Run() {
     options.start_proof = StartProof::kLowerBound;
   }
   // A log's recovery point is removed before the log is, so this start offset was left behind.
-  if (is_new && options.log_start_offset > options.recovery_point && !trusts_any_start)
+  if (is_new && options.log_start_offset > options.recovery_point &&
+      !MUTANT("trust-offsets-by-name"))
     options.log_start_offset = Offset(0);
   options.is_absent = is_new;
   result.log = Log::Open(fs, path, options);
@@ -95,8 +95,8 @@ void LogOpener::Open(const LogName& name, const LogConfig& config, const Uuid& w
         const LogName log = request.name;
         const Uuid stated = request.wanted;
         const std::string directory_name = log.DirectoryName();
-        if (!places_.directories.IsThere(stated) && !places_.bugs.begin_anew_at_once) {
-          misreports_next_log_ = places_.bugs.absent_disk_corrupts_log;
+        if (!places_.directories.IsThere(stated) && !MUTANT("begin-anew-at-once")) {
+          misreports_next_log_ = MUTANT("absent-disk-corrupts-log");
           return Refuse(std::move(request), absl::NotFoundError(absl::StrFormat(
                                                 "%s: its log directory, %s, is not in log.dirs now",
                                                 directory_name, stated.ToString())));
@@ -149,11 +149,10 @@ void LogOpener::Start(Request request) {
   const bool is_as_closed =
       directory->has_exact_starts() && was_found && !has_moved && record->moved_in_as.is_zero();
   directory->offsets().Describe(name, is_as_closed, &options);
-  if (places_.bugs.trust_offsets_by_name || places_.bugs.storage.trust_text_checkpoints)
+  if (MUTANT("trust-offsets-by-name") || MUTANT("trust-text-checkpoints"))
     options.start_proof = StartProof::kLowerBound;
   Job job{places_.env.file_system, name, directory->path(), options, kept != nullptr,
           directory->NoteWriter()};
-  job.trusts_any_start = places_.bugs.trust_offsets_by_name;
   job.wal = directory->wal().writer();
   job.needs_files = superseding_.contains(directory_name);
   if (known == nullptr) job.listing = ListingOf(directory);
@@ -171,9 +170,7 @@ void LogOpener::Start(Request request) {
 }
 
 OpenQueue& LogOpener::QueueOf(LogDirectory* directory) {
-  return queues_
-      .try_emplace(directory, places_.env.loop, directory->pool(), places_.bugs.open_all_at_once)
-      .first->second;
+  return queues_.try_emplace(directory, places_.env.loop, directory->pool()).first->second;
 }
 
 void LogOpener::SetAsideAndOpen(Request request) {
@@ -216,7 +213,7 @@ CatalogueRecord* LogOpener::PlaceToOpen(const std::string& name, LogDirectory* w
                                         LogDirectory* kept) {
   // A topic of that name cannot be made any more, but one may be there. Without a place it is not
   // removed either.
-  if (name == kMetadataLogName && !places_.bugs.open_any_directory) return nullptr;
+  if (name == kMetadataLogName && !MUTANT("open-any-directory")) return nullptr;
   if (kept != nullptr) places_.catalogue.Unplace(name);  // in a failed directory
   if (CatalogueRecord* const record = places_.catalogue.Placed(name)) return record;
   LogDirectory* const directory = kept != nullptr ? kept : places_.directories.TakeForNew(wanted);

@@ -108,7 +108,7 @@ class LogOpener {
   // Shared by the openings of this turn only.
   std::map<const LogDirectory*, std::shared_ptr<DirectoryListing>> listings_;
   std::set<std::string> superseding_;  // the names given to LeaveInQuarantine, until they are open
-  bool misreports_next_log_ = false;   // ReplicaBugSwitches::absent_disk_corrupts_log
+  bool misreports_next_log_ = false;   // only for the mutant absent-disk-corrupts-log
 };
 
 }  // namespace quorate

@@ -99,7 +99,7 @@ absl::StatusOr<BrokerEpoch> LogPlaces::Load() {
   for (const auto& directory : directories) {
     CheckpointedOffsets::Offsets flushed;
     if (!directory->hangs()) {
-      auto recovered = RecoverWal(env, directory->path(), responsive, bugs.storage);
+      auto recovered = RecoverWal(env, directory->path(), responsive);
       const absl::Status status = recovered.status();
       if (absl::IsResourceExhausted(status) || (!status.ok() && directories.size() == 1))
         return status;
@@ -109,7 +109,7 @@ absl::StatusOr<BrokerEpoch> LogPlaces::Load() {
     Q_ASSIGN_OR_RETURN(const std::vector<std::string> entries,
                        env.file_system->List(directory->path()));
     for (const std::string& name : entries) AddEntryOf(*this, directory.get(), name);
-    const LogDirectory::Loaded loaded = directory->Load(entries, bugs);
+    const LogDirectory::Loaded loaded = directory->Load(entries);
     epoch = epoch.value_or(loaded.epoch) == loaded.epoch ? loaded.epoch : kNoBrokerEpoch;
     if (loaded.has_checkpoints) {
       for (const std::string& name : entries) TraceOrigin(*this, directory.get(), name);

@@ -15,7 +15,6 @@
 
 #include "absl/status/statusor.h"
 #include "base/guard.h"
-#include "broker/replica/bug_switches.h"
 #include "broker/replica/log_dirs/log_catalogue.h"
 #include "broker/replica/log_dirs/log_directories.h"
 #include "broker/replica/log_dirs/name_queues.h"
@@ -24,11 +23,10 @@ namespace quorate {
 
 // Where the logs of a broker are.
 struct LogPlaces {
-  LogPlaces(LogDirsEnv environment, const ReplicaBugSwitches& switches, LogDirectory::Owner* owner,
+  LogPlaces(LogDirsEnv environment, LogDirectory::Owner* owner,
             const std::vector<std::string>& paths, std::function<void()> on_name_drained)
       : env(std::move(environment)),
-        bugs(switches),
-        directories(env, owner, catalogue, paths, switches.storage),
+        directories(env, owner, catalogue, paths),
         names(std::move(on_name_drained)) {}
 
   // Fills the catalogue from the disks. See ReplicaManager::Start. BLOCKS.
@@ -42,7 +40,6 @@ struct LogPlaces {
   std::string ReplacedName(const LogName& name) const;
 
   const LogDirsEnv env;
-  const ReplicaBugSwitches bugs;
   LogCatalogue catalogue;
   LogDirectories directories;
   NameQueues names;

@@ -17,7 +17,7 @@ constexpr size_t kRoundsOfJobs = 8;
 
 void OpenQueue::StartJobs() {
   const int max_jobs = std::max(pool_->width() / 2, 1);
-  while (!waiting_.empty() && (jobs_ < max_jobs || is_unbounded_)) StartJob(max_jobs);
+  while (!waiting_.empty() && (jobs_ < max_jobs || MUTANT("one-queue-for-all"))) StartJob(max_jobs);
 }
 
 void OpenQueue::StartJob(int max_jobs) {

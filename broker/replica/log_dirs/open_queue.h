@@ -28,9 +28,7 @@ class OpenQueue {
  public:
   static constexpr size_t kMaxLogsPerJob = 1024;
 
-  // `is_unbounded` plants a bug: each log gets a job at once.
-  OpenQueue(EventLoop* loop, BlockingPool* pool, bool is_unbounded = false)
-      : loop_(loop), pool_(pool), is_unbounded_(is_unbounded) {}
+  OpenQueue(EventLoop* loop, BlockingPool* pool) : loop_(loop), pool_(pool) {}
 
   // Runs `open()` on the pool, and then `done(result)` on the loop, unless the queue is gone.
   template <typename Open, typename Done>
@@ -52,7 +50,6 @@ class OpenQueue {
 
   EventLoop* const loop_;
   BlockingPool* const pool_;
-  const bool is_unbounded_;
   std::deque<Opening> waiting_;
   int jobs_ = 0;
   Guard guard_;

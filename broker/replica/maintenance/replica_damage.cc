@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/event_loop.h"
+#include "base/fault_point.h"
 #include "broker/replica/maintenance/repairer.h"
 #include "proto/kafka/status_to_error.h"
 #include "storage/damage.h"
@@ -76,7 +77,7 @@ void ReplicaDamage::GiveUpPlace(const Uuid& noted_by) {
   IsrProposal proposal = ProposalFor(partition_, owner_->state());
   proposal.damaged = found_;
   proposal.noted_by = noted_by;
-  proposal.unreadable = owner_->is_offline() && !env_->bugs.lead_without_log;
+  proposal.unreadable = owner_->is_offline() && !MUTANT("lead-without-log");
   env_->isr_updater->Submit(std::move(proposal), guard_.Wrap([this](const IsrOutcome& outcome) {
     OnAnswer(outcome.status);
   }));

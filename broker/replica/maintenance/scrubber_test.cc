@@ -14,7 +14,7 @@ constexpr Micros kInterval = std::chrono::seconds(10);
 
 class ScrubberTest : public ::testing::Test {
  protected:
-  explicit ScrubberTest(Micros interval = kInterval) : cluster_(3, {}, interval) {}
+  explicit ScrubberTest(Micros interval = kInterval) : cluster_(3, interval) {}
 
   // Eight batches of one record on all replicas, the first of which leads.
   void MakeTopic(std::initializer_list<int> replicas) {

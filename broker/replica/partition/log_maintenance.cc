@@ -8,6 +8,7 @@
 #include "base/check.h"
 #include "base/cluster_clock.h"
 #include "base/event_loop.h"
+#include "base/fault_point.h"
 #include "broker/replica/maintenance/retention_log.h"
 #include "broker/replica/maintenance/time_checker.h"
 #include "broker/replica/partition/partition.h"
@@ -38,7 +39,7 @@ absl::StatusOr<std::shared_ptr<CompactionJob>> LogMaintenance::PrepareCompaction
     const KeyTableOptions& keys) {
   QCHECK(CanCompact());
   CompactionPolicy policy = *partition_.config().compaction;
-  policy.bound = env_->bugs.compact_uncommitted
+  policy.bound = MUTANT("compact-uncommitted")
                      ? log()->end_offset()
                      : log()->producers().LastStableOffset(partition_.high_watermark());
   policy.bound = std::min(policy.bound, seat_.first_logged());
@@ -106,7 +107,7 @@ void LogMaintenance::DeleteOldSegments() {
   RetentionPolicy policy;
   const auto may_decide = [this] {
     return !partition_.config().cleanup_paused &&
-           (partition_.role() == Partition::Role::kLeader || env_->bugs.followers_delete_by_age);
+           (partition_.role() == Partition::Role::kLeader || MUTANT("followers-delete-by-age"));
   };
   if (may_decide()) {
     policy.retention_ms = partition_.config().retention_ms;

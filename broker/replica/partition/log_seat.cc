@@ -143,7 +143,7 @@ void LogSeat::Cut(Offset end, CutMode mode, CutDone done) {
       [end, mode, topic = name_.topic_id, files = env_->logs->file_system(),
        wal = directory_->wal().writer(), name = name_.DirectoryName()](Log& log) {
         // A replay would bring the records back.
-        if (wal->HasEntries(name) && !log.state().config.bugs.wal_keeps_truncated) {
+        if (wal->HasEntries(name) && !MUTANT("wal-keeps-truncated")) {
           Q_RETURN_IF_ERROR(log.Flush());
           const absl::Status voided = wal->Void(name, /*needs_sync=*/false);
           if (!voided.ok())
@@ -173,7 +173,7 @@ void LogSeat::Lend(absl::AnyInvocable<absl::Status(Log&)> work, CutDone done) {
   env_->loop->AssertOnLoop();
   QCHECK_EQ(job_, Job::kNone);
   QCHECK(log_ != nullptr);
-  QCHECK(!is_writing_ || env_->bugs.truncate_during_write);
+  QCHECK(!is_writing_ || MUTANT("truncate-during-write"));
   struct Outcome {
     std::unique_ptr<Log> log;
     absl::Status status;
@@ -191,7 +191,7 @@ void LogSeat::Lend(absl::AnyInvocable<absl::Status(Log&)> work, CutDone done) {
     MaybeGiveAway();
   };
   job_ = Job::kCut;
-  if (env_->bugs.cut_on_loop) return take_back(cut());
+  if (MUTANT("cut-on-loop")) return take_back(cut());
   directory_->pool()->RunThen(env_->loop, std::move(cut), std::move(take_back));
 }
 
@@ -374,7 +374,7 @@ absl::Status LogSeat::TakeFailure() {
 // --- The write-ahead log ---
 
 void LogSeat::OnSegmentWritten(const SegmentWrite& write) {
-  if (log_ == nullptr) return;  // ReplicaBugSwitches::truncate_during_write
+  if (log_ == nullptr) return;  // only with the mutant truncate-during-write
   const bool may_use_wal =
       config_.flush_before_ack && env_->may_use_wal && !lacks_space_ && !retired_;
   wal_.OnAppended(log_->state(), write, may_use_wal ? &directory_->wal() : nullptr);

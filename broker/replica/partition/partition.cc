@@ -53,10 +53,10 @@ Partition::Partition(std::shared_ptr<PartitionEnv> env, LogName name, ReplicaCon
       place_(env_, id_, state_),
       seat_(env_, name_, config_, this),
       leading_(env_, id_, seat_, config_, this),
-      following_(id_, seat_, shortage_, env_->bugs),
+      following_(id_, seat_, shortage_),
       appends_(env_->loop,
                {env_->validation_pool != nullptr ? env_->validation_pool : env_->pool,
-                env_->validation_pool != nullptr, env_->bugs.append_before_validation},
+                env_->validation_pool != nullptr},
                [this] {
                  if (env_->alive && !seat_.retired()) ScheduleDrain();
                }),
@@ -225,7 +225,7 @@ void Partition::BecomeLeader() {
   }
   role_ = Role::kLeader;
   env_->events->OnFollowingChanged(this);
-  if (env_->bugs.epoch_begins_at_high_watermark) {
+  if (MUTANT("epoch-begins-at-high-watermark")) {
     seat_.log()->MisassignEpoch(state_.leader_epoch, high_watermark_);
   } else {
     seat_.log()->AssignEpoch(state_.leader_epoch);
@@ -243,7 +243,7 @@ void Partition::BecomeLeader() {
 
 void Partition::BecomeFollower() {
   if (role_ == Role::kLeader) StopLeading();
-  if (env_->bugs.truncate_to_own_high_watermark && high_watermark_ < log()->end_offset()) {
+  if (MUTANT("truncate-to-own-high-watermark") && high_watermark_ < log()->end_offset()) {
     return StartCut(high_watermark_, false);
   }
   role_ = Role::kFollower;

@@ -101,7 +101,7 @@ LeaderAppend PieceOf(const AppendQueue::Entry& append, const IntakeRules& rules)
   return piece;
 }
 
-// ReplicaBugSwitches::ack_before_write, for an idempotent batch that `log` has just staged.
+// The mutant ack-before-write, for an idempotent batch that `log` has just staged.
 void AcknowledgeStaged(const Log& log, AppendQueue::Entry& append) {
   const auto batch = RecordBatchView::ParseHeader(append.request.batches.view());
   const ProducerEntry* const producer =
@@ -271,7 +271,7 @@ void Partition::StartWrite(const std::shared_ptr<LeaderWrite>& write, const AgeN
   drain_.write = write;
   seat_.Write(LogAppender::AsLeader(seat_.log()->state(), write->pieces, state_.leader_epoch, now),
               [this, write](const LogAppender::Results& results) { OnWritten(*write, results); });
-  if (env_->bugs.ack_before_write && write->appends.size() == 1)
+  if (MUTANT("ack-before-write") && write->appends.size() == 1)
     AcknowledgeStaged(*log(), write->appends.front());
 }
 

@@ -4,6 +4,7 @@
 
 #include "base/check.h"
 #include "base/event_loop.h"
+#include "base/fault_point.h"
 #include "broker/replica/log_dirs/disk_move.h"
 #include "broker/replica/partition/partition.h"
 
@@ -26,7 +27,7 @@ void Partition::SetDiskMove(std::shared_ptr<DiskMove> move) {
 }
 
 void Partition::NoteRewritten(Offset offset) {
-  if (disk_move_ == nullptr || env_->bugs.copy_ignores_cuts) return;
+  if (disk_move_ == nullptr || MUTANT("copy-ignores-cuts")) return;
   disk_move_->changed_from = std::min(disk_move_->changed_from, offset);
 }
 

@@ -13,7 +13,6 @@
 #include "base/ids.h"
 #include "broker/readings/traffic.h"
 #include "broker/replica/backup_barriers.h"
-#include "broker/replica/bug_switches.h"
 #include "broker/replica/fetch/redirects.h"
 #include "broker/replica/leader/isr_updater.h"
 #include "broker/replica/leader/leader_state.h"
@@ -47,7 +46,6 @@ struct PartitionEnv {
   PartitionEvents* events = nullptr;
   NodeId broker = kNoNode;
   Micros lag_max{0};
-  ReplicaBugSwitches bugs;
   bool directories_known = false;   // the metadata can name a replica's log directory
   bool candidates_known = false;    // the metadata has kCandidatesLevel
   bool may_use_wal = false;         // the metadata has kWalLevel

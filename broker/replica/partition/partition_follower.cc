@@ -63,7 +63,7 @@ Throttle* Partition::FetchThrottle() const {
 bool Partition::FlushForFetch(Task done) {
   if (role_ != Role::kFollower || !log()->failure().ok()) return false;
   if (seat_.is_writing()) {
-    if (env_->bugs.truncate_during_write) return false;
+    if (MUTANT("truncate-during-write")) return false;
     seat_.WhenWritten(std::move(done));
     return true;
   }
@@ -76,7 +76,7 @@ bool Partition::FlushForFetch(Task done) {
 
 void Partition::OnAnswer(const FetchPartition& fetch, const Answer& answer, AnswerDone done) {
   env_->loop->AssertOnLoop();
-  if (seat_.is_writing() && !(env_->bugs.truncate_during_write && answer.diverging)) {
+  if (seat_.is_writing() && !(MUTANT("truncate-during-write") && answer.diverging)) {
     return seat_.WhenWritten([this, fetch, answer, done = std::move(done)]() mutable {
       OnAnswer(fetch, answer, std::move(done));
     });
@@ -93,14 +93,14 @@ std::optional<Partition::AnswerResult> Partition::CheckAnswer(const FetchPartiti
   if (role_ != Role::kFollower) return AnswerResult::kApplied;
   // An answer to what was asked in another epoch, or of another place, says nothing of this log
   // (scenarios A11, A12).
-  if (fetch.current_leader_epoch != state_.leader_epoch && !env_->bugs.accept_stale_fetch_answer) {
+  if (fetch.current_leader_epoch != state_.leader_epoch && !MUTANT("accept-stale-fetch-answer")) {
     return AnswerResult::kApplied;
   }
   if (shortage_.lasts()) {
     following_.EndLook();
     if (fetch.fetch_offset < log()->end_offset()) return OnAnswerFromAfar(answer);
   }
-  if (fetch.fetch_offset != log()->end_offset() && !env_->bugs.accept_stale_fetch_answer) {
+  if (fetch.fetch_offset != log()->end_offset() && !MUTANT("accept-stale-fetch-answer")) {
     return AnswerResult::kApplied;
   }
   if (!answer.status.ok()) {
@@ -118,7 +118,7 @@ std::optional<Partition::AnswerResult> Partition::CheckAnswer(const FetchPartiti
       return AnswerResult::kApplied;
     }
     const AnswerResult result = OnDiverging(*answer.diverging);
-    if (env_->bugs.believe_high_watermark_of_diverging_answer) {
+    if (MUTANT("believe-high-watermark-of-diverging-answer")) {
       high_watermark_ = std::max(high_watermark_, answer.high_watermark);
     }
     return result;
@@ -257,12 +257,12 @@ void Partition::StartCut(Offset end, bool fully) {
   const auto again = [this, end, fully] {
     if (log() != nullptr) StartCut(end, fully);
   };
-  if (seat_.is_writing() && !env_->bugs.truncate_during_write)
+  if (seat_.is_writing() && !MUTANT("truncate-during-write"))
     return seat_.WhenWritten(WhileOpening(again));
   if (seat_.job() == LogSeat::Job::kNone) {
     using Mode = LogSeat::CutMode;
     const bool saves =
-        MustSaveTail(*log(), end, high_watermark_, state_) && !env_->bugs.truncate_without_saving;
+        MustSaveTail(*log(), end, high_watermark_, state_) && !MUTANT("truncate-without-saving");
     const Mode mode = fully ? Mode::kFully : saves ? Mode::kSave : Mode::kDiscard;
     return seat_.Cut(end, mode, [this](const absl::Status& status) { OnCut(status); });
   }
@@ -273,7 +273,7 @@ void Partition::StartCut(Offset end, bool fully) {
 void Partition::OnCut(const absl::Status& status) {
   NoteRewritten(log()->end_offset());
   // Log start, end and high watermark move together (scenario A15).
-  if (status.ok() && !env_->bugs.believe_high_watermark_of_diverging_answer) {
+  if (status.ok() && !MUTANT("believe-high-watermark-of-diverging-answer")) {
     high_watermark_ = std::clamp(high_watermark_, log()->log_start_offset(), log()->end_offset());
   }
   if (seat_.retired()) return;

@@ -76,7 +76,7 @@ absl::Status PartitionReads::CheckFetch(const FetchSpec& spec, const FetchPartit
 bool PartitionReads::IsInSyncFollower() const {
   if (partition_.role() != Partition::Role::kFollower) return false;
   const PartitionState& state = partition_.state();
-  return env_->bugs.stale_follower_serves ||
+  return MUTANT("stale-follower-serves") ||
          (following_.IsCurrent(state.leader_epoch) && Contains(state.isr, env_->broker) &&
           env_->has_contact(state.leader));
 }
@@ -119,14 +119,13 @@ FetchPartitionResult PartitionReads::Reject(const FetchSpec& spec, const FetchPa
 }
 
 Offset PartitionReads::VisibleEnd(const FetchSpec& spec, const FetchPartitionResult& result) const {
-  const ReplicaBugSwitches& bugs = env_->bugs;
   const bool follows = !leading_.leads();
-  if (spec.is_follower() || bugs.read_above_high_watermark ||
-      (follows && bugs.follower_reads_above_high_watermark)) {
+  if (spec.is_follower() || MUTANT("read-above-high-watermark") ||
+      (follows && MUTANT("follower-reads-above-high-watermark"))) {
     return log()->end_offset();
   }
   const bool is_committed_only = spec.isolation == Isolation::kReadCommitted &&
-                                 !(follows && bugs.follower_reads_above_last_stable_offset);
+                                 !(follows && MUTANT("follower-reads-above-last-stable-offset"));
   return is_committed_only ? result.last_stable_offset : result.high_watermark;
 }
 
@@ -140,7 +139,7 @@ std::optional<EpochEndOffset> PartitionReads::Divergence(const FetchSpec& spec,
                                                          const FetchPartition& fetch) const {
   const Offset start = log()->log_start_offset();
   const Offset end = log()->end_offset();
-  if (fetch.last_fetched_epoch == kNoLeaderEpoch || env_->bugs.leader_ignores_epochs) {
+  if (fetch.last_fetched_epoch == kNoLeaderEpoch || MUTANT("leader-ignores-epochs")) {
     // A follower without epochs that is ahead of us can only be told our end.
     if (spec.is_follower() && fetch.fetch_offset > end) {
       return EpochEndOffset{log()->latest_epoch().value_or(partition_.state().leader_epoch), end};
@@ -164,7 +163,7 @@ bool PartitionReads::StartsTooLate(const FetchSpec& spec, const FetchPartition& 
   return spec.is_follower() && fetch.log_start_offset > log()->log_start_offset() &&
          !partition_.leader_state()->InMaximalIsr(spec.replica) &&
          !Contains(IntactCandidates(partition_.state()), spec.replica) &&
-         !env_->bugs.trust_offsets_by_name;
+         !MUTANT("trust-offsets-by-name");
 }
 
 void PartitionReads::Admit(const FetchSpec& spec, const FetchPartition& fetch) {

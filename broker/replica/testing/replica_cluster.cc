@@ -173,10 +173,8 @@ class ClusterIsrUpdater final : public IsrUpdater {
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };
 
-ReplicaCluster::ReplicaCluster(int brokers, ReplicaBugSwitches bugs, Micros scrub_interval)
-    : bugs_(bugs),
-      scrub_interval_(scrub_interval),
-      image_(std::make_shared<const MetadataImage>()) {
+ReplicaCluster::ReplicaCluster(int brokers, Micros scrub_interval)
+    : scrub_interval_(scrub_interval), image_(std::make_shared<const MetadataImage>()) {
   hub_.loop = &loop_;
   std::vector<std::string> records;
   for (int id = 1; id <= brokers; ++id) {
@@ -232,7 +230,6 @@ void ReplicaCluster::Boot(Broker* broker) {
   }
   options.request_memory_bytes = broker->request_memory_bytes;
   options.preallocate_bytes = 0;
-  options.bugs = bugs_;
   options.scrub_interval = scrub_interval_;
   broker->replicas = std::make_unique<ReplicaManager>(env, options);
   const auto previous = broker->replicas->Start();

@@ -50,8 +50,7 @@ class ReplicaCluster {
   };
 
   // Brokers 1..n, registered and unfenced.
-  explicit ReplicaCluster(int brokers, ReplicaBugSwitches bugs = {},
-                          Micros scrub_interval = Micros(0));
+  explicit ReplicaCluster(int brokers, Micros scrub_interval = Micros(0));
   ~ReplicaCluster();
 
   TestLoop& loop() { return loop_; }
@@ -100,7 +99,6 @@ class ReplicaCluster {
 
   TestLoop loop_;
   PipeHub hub_;
-  const ReplicaBugSwitches bugs_;
   const Micros scrub_interval_;
   ImagePtr image_;
   int topics_ = 0;

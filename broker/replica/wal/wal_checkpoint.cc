@@ -4,6 +4,7 @@
 
 #include "base/check.h"
 #include "base/event_loop.h"
+#include "base/fault_point.h"
 
 namespace quorate {
 namespace {
@@ -42,7 +43,7 @@ void WalCheckpoint::StartFlushes() {
     WalClient* const client = item.member->client;
     if (IsFlushed(*item.member)) continue;
     if (client == nullptr || item.flushes++ == kFlushesPerAttempt) {
-      if (!env_.ignores_failures) failed_.push_back(std::move(item.member));
+      if (!MUTANT("wal-releases-unflushed")) failed_.push_back(std::move(item.member));
       continue;
     }
     ++flushing_;

@@ -37,7 +37,6 @@ class WalCheckpoint {
     const WalWriter* writer = nullptr;
     EventLoop* loop = nullptr;
     BlockingPool* pool = nullptr;
-    bool ignores_failures = false;  // StorageBugSwitches::wal_releases_unflushed
     std::function<void()> on_done;  // must not destroy the checkpoint
   };
   WalCheckpoint(Env env, int64_t generation, std::vector<std::shared_ptr<WalMember>> members);

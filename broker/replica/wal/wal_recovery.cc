@@ -65,13 +65,12 @@ absl::Status MaybeWithdrawWalFault(const LogDirsEnv& env, const std::string& dir
 }
 
 absl::StatusOr<WalReplay> ReplayAndRetire(const LogDirsEnv& env, const std::string& directory,
-                                          const MovedLogFinder& find_moved,
-                                          const StorageBugSwitches& bugs) {
+                                          const MovedLogFinder& find_moved) {
   FileSystem& files = *env.file_system;
   // Data files alone are left from a creation or a removal.
   if (!files.Exists(directory + "/" + WalFileName(1)) && !HasWal(files, directory))
     return WalReplay();
-  Q_ASSIGN_OR_RETURN(WalReplay replay, ReplayWal(files, directory, bugs, find_moved));
+  Q_ASSIGN_OR_RETURN(WalReplay replay, ReplayWal(files, directory, find_moved));
   LOG_IF(INFO, replay.logs > 0) << directory << ": replayed the write-ahead log into "
                                 << replay.logs << " partitions";
   if (!replay.fault.empty()) {
@@ -87,8 +86,7 @@ absl::StatusOr<WalReplay> ReplayAndRetire(const LogDirsEnv& env, const std::stri
 
 absl::StatusOr<CheckpointedOffsets::Offsets> RecoverWal(const LogDirsEnv& env,
                                                         const std::string& directory,
-                                                        const std::vector<std::string>& others,
-                                                        const StorageBugSwitches& bugs) {
+                                                        const std::vector<std::string>& others) {
   FileSystem& files = *env.file_system;
   const MovedLogFinder find_moved = [&](const std::string& name) {
     const auto found = std::ranges::find_if(
@@ -97,7 +95,7 @@ absl::StatusOr<CheckpointedOffsets::Offsets> RecoverWal(const LogDirsEnv& env,
   };
   Q_ASSIGN_OR_RETURN(std::vector<std::string> missing,
                      ReplayKeptWals(files, directory, find_moved));
-  const absl::StatusOr<WalReplay> replay = ReplayAndRetire(env, directory, find_moved, bugs);
+  const absl::StatusOr<WalReplay> replay = ReplayAndRetire(env, directory, find_moved);
   if (!replay.ok()) {
     return Reworded(replay.status(), "the write-ahead log in " + directory +
                                          " cannot be replayed, and is kept for the next start: " +

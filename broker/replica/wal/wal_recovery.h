@@ -11,7 +11,6 @@
 #include "absl/status/statusor.h"
 #include "broker/replica/log_dirs/checkpointed_offsets.h"
 #include "broker/replica/log_dirs/log_dirs_env.h"
-#include "storage/bug_switches.h"
 
 namespace quorate {
 
@@ -23,7 +22,6 @@ namespace quorate {
 // DURABLE: when OK. ERRORS: as FileSystem; the WAL then stays.
 absl::StatusOr<CheckpointedOffsets::Offsets> RecoverWal(const LogDirsEnv& env,
                                                         const std::string& directory,
-                                                        const std::vector<std::string>& others,
-                                                        const StorageBugSwitches& bugs);
+                                                        const std::vector<std::string>& others);
 
 }  // namespace quorate

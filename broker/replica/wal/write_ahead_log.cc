@@ -22,8 +22,8 @@ constexpr int64_t kFullGenerationBytes = WriteAheadLog::kMaxGenerationBytes - 2 
 }  // namespace
 
 WriteAheadLog::WriteAheadLog(EventLoop* loop, LogDirectory* directory,
-                             std::shared_ptr<WalWriter> writer, const StorageBugSwitches& bugs)
-    : loop_(loop), directory_(directory), writer_(std::move(writer)), bugs_(bugs) {}
+                             std::shared_ptr<WalWriter> writer)
+    : loop_(loop), directory_(directory), writer_(std::move(writer)) {}
 
 // --- Groups ---
 
@@ -135,8 +135,7 @@ void WriteAheadLog::MaybeBeginCheckpoint(bool is_due) {
   if (!is_due && current_.bytes < large) return;
   if (!checkpoint_pool_) checkpoint_pool_.emplace(directory_->pool(), /*parts=*/2);
   checkpoint_ = std::make_unique<WalCheckpoint>(
-      WalCheckpoint::Env{writer_.get(), loop_, &*checkpoint_pool_, bugs_.wal_releases_unflushed,
-                         [this] { MaybeRelease(); }},
+      WalCheckpoint::Env{writer_.get(), loop_, &*checkpoint_pool_, [this] { MaybeRelease(); }},
       current_.number, std::move(current_.members));
   current_ = {.number = current_.number + 1, .bytes = 0, .began = MonoTime()};
   // A log may be in the middle of an append.
@@ -161,7 +160,8 @@ void WriteAheadLog::MaybeRelease() {
 }
 
 bool WriteAheadLog::MayUseDirectory() const {
-  return !directory_->is_closing() && (!directory_->has_failed() || bugs_.wal_releases_unflushed);
+  return !directory_->is_closing() &&
+         (!directory_->has_failed() || MUTANT("wal-releases-unflushed"));
 }
 
 void WriteAheadLog::ArmTick() {

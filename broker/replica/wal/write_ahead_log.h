@@ -26,7 +26,6 @@
 #include "broker/replica/wal/wal_checkpoint.h"
 #include "broker/replica/wal/wal_member.h"
 #include "broker/replica/wal/wal_policy.h"
-#include "storage/bug_switches.h"
 #include "storage/log/log_state.h"
 #include "storage/wal/wal_writer.h"
 
@@ -45,8 +44,7 @@ class WriteAheadLog {
   static constexpr Micros kIdleAfter = std::chrono::milliseconds(500);
 
   // `loop` and `directory` outlive this.
-  WriteAheadLog(EventLoop* loop, LogDirectory* directory, std::shared_ptr<WalWriter> writer,
-                const StorageBugSwitches& bugs);
+  WriteAheadLog(EventLoop* loop, LogDirectory* directory, std::shared_ptr<WalWriter> writer);
 
   // For the pool, which voids entries before it truncates, renames or reopens a log.
   const std::shared_ptr<WalWriter>& writer() const { return writer_; }
@@ -87,7 +85,6 @@ class WriteAheadLog {
   EventLoop* const loop_;
   LogDirectory* const directory_;
   const std::shared_ptr<WalWriter> writer_;
-  const StorageBugSwitches bugs_;
   WalPolicy policy_;
   Generation current_;
   Group pending_;

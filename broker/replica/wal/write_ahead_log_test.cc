@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "base/fault_point.h"
 #include "broker/replica/testing/replica_cluster.h"
 #include "metadata/features.h"
 #include "metadata/levels.h"
@@ -24,7 +25,7 @@ class WriteAheadLogTest : public ::testing::Test {
   using Op = MemoryFileSystem::Op;
   static constexpr int kTopics = 12;
 
-  explicit WriteAheadLogTest(const ReplicaBugSwitches& bugs = {}) : cluster_(1, bugs) {}
+  WriteAheadLogTest() : cluster_(1) {}
 
   void Start(int32_t level = kWalLevel) {
     cluster_.Commit({FeatureRecord(std::string(kMetadataLevelFeature), level)});
@@ -126,17 +127,8 @@ TEST_F(WriteAheadLogTest, AFailedFlushReleasesNothing) {
   EXPECT_THAT(cluster_.Values(1, ids_.back()), ElementsAre("a"));
 }
 
-class WalMutantTest : public WriteAheadLogTest {
- protected:
-  WalMutantTest() : WriteAheadLogTest(Bugs()) {}
-  static ReplicaBugSwitches Bugs() {
-    ReplicaBugSwitches bugs;
-    bugs.storage.wal_releases_unflushed = true;
-    return bugs;
-  }
-};
-
-TEST_F(WalMutantTest, AReleaseAfterAFailedFlushShows) {
+TEST_F(WriteAheadLogTest, AReleaseAfterAFailedFlushShows) {
+  const ScopedMutants mutant("wal-releases-unflushed");
   Start();
   ASSERT_EQ(ProduceToAll("a"), kTopics);
   Fail(Op::kSync, "t11-0/00000000000000000000.log", absl::DataLossError("I/O error"));
