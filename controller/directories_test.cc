@@ -407,7 +407,7 @@ TEST_F(DirectoriesTest, NoNewPartitionDependsOnAnOutdatedDisk) {
   h.Kill(1);
   Start(1, 2, {{1, 0}});
   const auto rejected = h.CreateTopic("b", 1, 1);
-  EXPECT_NE(rejected.error_message().find("copy of its disk"), std::string::npos);
+  EXPECT_NE(rejected.error_message().find("copy of a disk"), std::string::npos);
   EXPECT_EQ(rejected.error(), kafka::Code(kafka::KafkaError::kInvalidReplicationFactor));
   Start(2, 20, {{3, 0}});
   h.CreateTopic("b", 4, 1);
