@@ -320,7 +320,8 @@ absl::StatusOr<std::vector<std::string>> Included(AdminClient& client,
   std::vector<std::string> topics;
   for (const auto& topic : answer.topics) {
     const std::string name = topic.name.value_or("");
-    if (!topic.is_internal && pattern.Matches(name)) topics.push_back(name);
+    Q_ASSIGN_OR_RETURN(const bool matches, pattern.Matches(name));
+    if (!topic.is_internal && matches) topics.push_back(name);
   }
   if (topics.empty()) {
     return absl::NotFoundError(absl::StrFormat("no topic matches %s", options.include));

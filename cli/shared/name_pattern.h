@@ -1,14 +1,14 @@
 // cli/shared/name_pattern.h
 //
-// NamePattern is how Kafka's tools take several topics at once: names or regular expressions with
-// commas between them, each of which matches a name as a whole.
+// NamePattern is how Kafka's tools take several topics at once: names or Java's regular expressions
+// with commas between them, each of which matches a name as a whole.
 #pragma once
 
-#include <functional>
 #include <string>
 #include <utility>
 
 #include "absl/status/statusor.h"
+#include "security/keys/java_pattern.h"
 
 namespace quorate {
 
@@ -17,15 +17,15 @@ class NamePattern {
   // ERRORS: kInvalidArgument: neither a name nor a regular expression.
   static absl::StatusOr<NamePattern> Of(const std::string& text);
 
-  bool Matches(const std::string& name) const { return matches_(name); }
+  // ERRORS: kInvalidArgument: the expression needs too many steps for this name.
+  absl::StatusOr<bool> Matches(const std::string& name) const;
 
  private:
-  // Hides std::regex, which is slow to compile and reports errors by exceptions.
-  using Matcher = std::function<bool(const std::string&)>;
+  NamePattern(std::string text, JavaPattern pattern)
+      : text_(std::move(text)), pattern_(std::move(pattern)) {}
 
-  explicit NamePattern(Matcher matches) : matches_(std::move(matches)) {}
-
-  Matcher matches_;
+  std::string text_;
+  JavaPattern pattern_;
 };
 
 }  // namespace quorate

@@ -68,11 +68,13 @@ absl::StatusOr<PartitionFilter> PartitionFilter::OfRules(const std::string& rule
   return filter;
 }
 
-bool PartitionFilter::Matches(const std::string& topic, int32_t partition) const {
-  return std::any_of(rules_.begin(), rules_.end(), [&](const Rule& rule) {
-    return partition >= rule.begin && partition < rule.end &&
-           (!rule.topics || rule.topics->Matches(topic));
-  });
+absl::StatusOr<bool> PartitionFilter::Matches(const std::string& topic, int32_t partition) const {
+  for (const Rule& rule : rules_) {
+    if (partition < rule.begin || partition >= rule.end) continue;
+    absl::StatusOr<bool> matches = rule.topics ? rule.topics->Matches(topic) : true;
+    if (!matches.ok() || *matches) return matches;
+  }
+  return false;
 }
 
 }  // namespace quorate

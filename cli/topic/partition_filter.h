@@ -28,7 +28,8 @@ class PartitionFilter {
   // Of --topic-partitions. ERRORS: kInvalidArgument.
   static absl::StatusOr<PartitionFilter> OfRules(const std::string& rules);
 
-  bool Matches(const std::string& topic, int32_t partition) const;
+  // ERRORS: as NamePattern::Matches.
+  absl::StatusOr<bool> Matches(const std::string& topic, int32_t partition) const;
 
  private:
   // Partitions of [begin, end) of the topics that it names; nullopt: all topics.

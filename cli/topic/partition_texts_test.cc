@@ -16,14 +16,22 @@ TEST(NamedPartitionsTest, ATopicOrSomeOfIt) {
 
 TEST(PartitionFilterTest, TopicsAndPartitions) {
   const auto all = PartitionFilter::Of("", "");
-  EXPECT_TRUE(all->Matches("orders", 7));
+  EXPECT_TRUE(all->Matches("orders", 7).value());
   const auto some = PartitionFilter::Of("orders|ret.*", "0,2");
-  EXPECT_TRUE(some->Matches("orders", 0));
-  EXPECT_TRUE(some->Matches("returns", 2));
-  EXPECT_FALSE(some->Matches("returns", 1));
-  EXPECT_FALSE(some->Matches("my-orders", 0));
+  EXPECT_TRUE(some->Matches("orders", 0).value());
+  EXPECT_TRUE(some->Matches("returns", 2).value());
+  EXPECT_FALSE(some->Matches("returns", 1).value());
+  EXPECT_FALSE(some->Matches("my-orders", 0).value());
   EXPECT_FALSE(PartitionFilter::Of("", "0,x").ok());
   EXPECT_FALSE(PartitionFilter::Of("(", "").ok());
+}
+
+TEST(PartitionFilterTest, PatternsAreJavas) {
+  const auto filter = PartitionFilter::Of(R"((?i)\Qa.b\E,.*(?<!-dlq))", "");
+  EXPECT_TRUE(filter->Matches("A.B", 0).value());
+  EXPECT_TRUE(filter->Matches("orders", 0).value());
+  EXPECT_FALSE(filter->Matches("orders-dlq", 0).value());
+  EXPECT_FALSE(PartitionFilter::Of("(a+)+[bc]", "")->Matches(std::string(200, 'a'), 0).ok());
 }
 
 TEST(PartitionFilterTest, RulesOfKafka) {
@@ -35,7 +43,7 @@ TEST(PartitionFilterTest, RulesOfKafka) {
   for (const auto& [topic, expected] : matching) {
     std::vector<int32_t> found;
     for (int32_t i = 0; i < 10; ++i) {
-      if (filter->Matches(topic, i)) found.push_back(i);
+      if (filter->Matches(topic, i).value()) found.push_back(i);
     }
     EXPECT_EQ(found, expected) << topic;
   }

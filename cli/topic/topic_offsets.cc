@@ -63,7 +63,8 @@ absl::StatusOr<std::vector<PartitionName>> FilteredPartitions(BrokerClients& cli
   for (const auto& [topic, found] : topics) {
     if (found.is_internal && options.exclude_internal) continue;
     for (const int32_t partition : found.partitions) {
-      if (filter.Matches(topic, partition)) names.emplace_back(topic, partition);
+      Q_ASSIGN_OR_RETURN(const bool matches, filter.Matches(topic, partition));
+      if (matches) names.emplace_back(topic, partition);
     }
   }
   if (!names.empty()) return names;

@@ -36,7 +36,8 @@ absl::StatusOr<std::map<std::string, Topic>> FindTopics(AdminClient& client,
   for (Topic& topic : response.topics) {
     const std::string name = topic.name.value_or("");
     if (topic.is_internal && options.exclude_internal) continue;
-    if (!options.topic.empty() && !pattern.Matches(name)) continue;
+    Q_ASSIGN_OR_RETURN(const bool matches, pattern.Matches(name));
+    if (!options.topic.empty() && !matches) continue;
     if (!options.topic_id.empty() && topic.topic_id.ToString() != options.topic_id) continue;
     topics.emplace(name, std::move(topic));
   }
