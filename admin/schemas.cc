@@ -8,8 +8,8 @@
 #include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/strip.h"
+#include "base/http_client.h"
 #include "base/status_macros.h"
-#include "client/http_client.h"
 #include "proto/kafka/messages/call_registry.h"
 #include "proto/kafka/messages/own_schemas.h"
 

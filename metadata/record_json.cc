@@ -4,6 +4,7 @@
 #include <google/protobuf/message.h>
 
 #include "absl/strings/str_format.h"
+#include "base/json_string.h"
 #include "base/uuid.h"
 #include "metadata/secrets.h"
 #include "proto/quorate/metadata.pb.h"
@@ -15,30 +16,9 @@ using google::protobuf::FieldDescriptor;
 using google::protobuf::Message;
 
 std::string Quoted(std::string_view text) {
-  std::string out = "\"";
-  for (char c : text) {
-    switch (c) {
-      case '"':
-        out += "\\\"";
-        break;
-      case '\\':
-        out += "\\\\";
-        break;
-      case '\n':
-        out += "\\n";
-        break;
-      case '\t':
-        out += "\\t";
-        break;
-      default:
-        if (static_cast<unsigned char>(c) < 0x20) {
-          out += absl::StrFormat("\\u%04x", static_cast<unsigned char>(c));
-        } else {
-          out += c;
-        }
-    }
-  }
-  return out + "\"";
+  std::string out;
+  AppendJsonString(text, &out);
+  return out;
 }
 
 // Ids (16 bytes) as Kafka prints them, other bytes as hexadecimal digits.

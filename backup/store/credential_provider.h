@@ -15,8 +15,8 @@
 #include "absl/status/statusor.h"
 #include "backup/store/aws_environment.h"
 #include "base/clock.h"
+#include "base/http_client.h"
 #include "base/mutex.h"
-#include "client/http_client.h"
 
 namespace quorate {
 

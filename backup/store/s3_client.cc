@@ -13,6 +13,7 @@
 #include "absl/strings/str_format.h"
 #include "backup/store/object_store.h"
 #include "backup/store/xml_element.h"
+#include "base/backoff.h"
 #include "base/byte_order.h"
 #include "base/check.h"
 #include "base/status_macros.h"
@@ -21,8 +22,7 @@
 namespace quorate {
 namespace {
 
-constexpr Micros kFirstBackoff = Millis(50);
-constexpr Micros kMaxBackoff = Millis(2000);
+constexpr Backoff kStoreBackoff{Millis(50), Millis(2000)};
 constexpr Micros kSleepSlice = Millis(50);
 // A source may issue new credentials each time, and S3 reject them all.
 constexpr int kMaxReplacements = 2;
@@ -173,7 +173,7 @@ absl::StatusOr<S3Response> S3Client::Attempt(const S3Request& request, const IsO
 absl::Status S3Client::Retry(Micros timeout, const IsOver& is_over,
                              const std::function<absl::Status()>& step) {
   std::optional<MonoTime> deadline;  // a long transfer does not use up the time for retries
-  for (Micros backoff = kFirstBackoff; !is_over(); backoff = std::min(2 * backoff, kMaxBackoff)) {
+  for (int64_t failures = 1; !is_over(); ++failures) {
     absl::Status status = step();
     if (!deadline) deadline = clock().Now() + timeout;
     if (!absl::IsUnavailable(status)) return status;
@@ -184,9 +184,8 @@ absl::Status S3Client::Retry(Micros timeout, const IsOver& is_over,
     Micros pause;
     {
       const MutexLock lock(&mu_);
-      pause = Micros(random_.Between(1, backoff.count()));
+      pause = kStoreBackoff.JitteredAfter(failures, random_);
     }
-    QCHECK(pause <= kMaxBackoff);
     for (; pause > Micros(0) && !is_over(); pause -= kSleepSlice)
       env_.wait(std::min(pause, kSleepSlice));
   }

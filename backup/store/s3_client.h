@@ -18,9 +18,9 @@
 #include "backup/store/credential_provider.h"
 #include "backup/store/s3_settings.h"
 #include "base/clock.h"
+#include "base/http_client.h"
 #include "base/mutex.h"
 #include "base/random.h"
-#include "client/http_client.h"
 
 namespace quorate {
 

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "base/backoff.h"
+
 namespace quorate {
 
 KeySetCache::KeySetCache(EventLoop* loop, KeySetSettings settings,
@@ -11,8 +13,7 @@ KeySetCache::KeySetCache(EventLoop* loop, KeySetSettings settings,
     : loop_(loop),
       settings_(std::move(settings)),
       source_(std::move(source)),
-      next_demand_(loop->Now()),
-      backoff_(settings_.retry_backoff) {
+      next_demand_(loop->Now()) {
   Fetch();
 }
 
@@ -43,14 +44,13 @@ void KeySetCache::HandleFetched(KeySetSource::Result result) {
         << (keys_ == nullptr ? "; OAUTHBEARER clients are rejected"
                              : "; the last one stays in use");
   }
-  Millis delay = settings_.refresh;
+  Micros delay = settings_.refresh;
   if (result.ok()) {
     keys_ = *std::move(result);
   } else if (keys_ == nullptr) {
-    delay = std::min(backoff_, settings_.retry_backoff_max);
-    backoff_ = delay * 2;
+    delay = Backoff{settings_.retry_backoff, settings_.retry_backoff_max}.After(++failures_);
   } else {
-    delay = std::min(delay, std::max(settings_.retry_backoff_max, kDemandInterval));
+    delay = std::min<Micros>(delay, std::max(settings_.retry_backoff_max, kDemandInterval));
   }
   timer_ = loop_->RunAfter(delay, guard_.Wrap([this] { Fetch(); }));
   for (Task& waiter : std::exchange(waiters_, {})) waiter();

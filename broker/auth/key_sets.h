@@ -66,7 +66,7 @@ class KeySetCache {
   bool is_fetching_ = false;
   std::vector<Task> waiters_;
   MonoTime next_demand_;
-  Millis backoff_;
+  int64_t failures_ = 0;  // before the first key set
   TimerId timer_ = TimerId::kNone;
   Guard guard_;
 };

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "base/backoff.h"
 #include "base/check.h"
 #include "base/event_loop.h"
 #include "base/fault_point.h"
@@ -13,8 +14,7 @@ namespace quorate {
 namespace {
 
 constexpr int kNotController = 41;
-constexpr Micros kMinBackOff = std::chrono::milliseconds(10);
-constexpr Micros kMaxBackOff = std::chrono::milliseconds(100);
+constexpr Backoff kControllerBackoff{Millis(10), Millis(100)};
 // As good as for ever: a session is one call, and its end would look like the broker's.
 constexpr Micros kLongestAttempt = std::chrono::years(10);
 constexpr Micros kLongestDoubledAttempt = std::chrono::minutes(1);
@@ -148,9 +148,7 @@ void ControllerChannel::RetryLater(ControllerCallId id, Pending& pending) {
   const MonoTime now = loop_->Now();
   if (now - pending.attempt_began >= kLongLived) pending.failures = 0;
   const int failures = ++pending.failures;
-  Micros wait = kMinBackOff * (int64_t{1} << std::min(failures - 1, 5));
-  wait = std::min(wait, kMaxBackOff);
-  wait = Micros(random_->Between(wait.count() / 2, wait.count()));
+  Micros wait = kControllerBackoff.JitteredAfter(failures, *random_);
   if (pending.redirected && failures == 1) wait = Micros(0);
   wait = std::min(wait, std::max(Micros(0), pending.options.deadline - now));
   pending.timer = loop_->RunAfter(wait, [this, id] { Attempt(id); });

@@ -49,8 +49,7 @@ FetcherEnv FetcherEnvFor(const ReplicaManagerEnv& env, const ReplicaManagerOptio
   fetchers.wait_max = options.replica_fetch_wait_max;
   fetchers.partition_max_bytes = options.replica_fetch_max_bytes;
   fetchers.response_max_bytes = options.replica_fetch_response_max_bytes;
-  fetchers.backoff_min = options.fetch_backoff_min;
-  fetchers.backoff_max = options.fetch_backoff_max;
+  fetchers.backoff = options.fetch_backoff;
   fetchers.patience = FetchPatience(options);
   if (options.log_directories.size() > 1) fetchers.flush_patience = WriteQueue::kStallAfter / 2;
   return fetchers;

@@ -29,6 +29,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "base/backoff.h"
 #include "base/blocking_pool.h"
 #include "base/clock.h"
 #include "base/file_system.h"
@@ -77,8 +78,7 @@ struct ReplicaManagerOptions {
   Micros replica_fetch_wait_max = std::chrono::milliseconds(500);
   int32_t replica_fetch_max_bytes = 1 << 20;  // per partition
   int32_t replica_fetch_response_max_bytes = 10 << 20;
-  Micros fetch_backoff_min = std::chrono::milliseconds(10);
-  Micros fetch_backoff_max = std::chrono::milliseconds(100);
+  Backoff fetch_backoff = {Millis(10), Millis(100)};
   Micros retention_check_interval = std::chrono::minutes(5);  // log.retention.check.interval.ms
   Micros checkpoint_interval = std::chrono::seconds(5);
   // How long a silent producer is remembered (producer.id.expiration.ms).

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/backoff.h"
 #include "base/event_loop.h"
 #include "broker/share/share_wire.h"
 #include "metadata/internal_topics.h"
@@ -20,7 +21,7 @@ struct ShareStateClient::Attempts {
   StateCall call;
   Done done;
   MonoTime deadline;
-  Micros backoff = Millis(10);
+  int64_t failures = 0;
 };
 
 void ShareStateClient::Post(absl::AnyInvocable<void()> task) {
@@ -75,7 +76,7 @@ void ShareStateClient::SendTo(NodeId broker, const std::shared_ptr<Attempts>& at
 
 void ShareStateClient::OnResult(const std::shared_ptr<Attempts>& attempts, StateResult result) {
   using enum KafkaError;
-  constexpr Micros kMaxBackoff = Millis(200);
+  constexpr Backoff kBackoff{Millis(10), Millis(200)};
   // The coordinator's metadata may be older than this broker's.
   const bool is_behind = result.error == kUnsupportedVersion ||
                          (result.error == kUnknownTopicOrPartition &&
@@ -84,8 +85,8 @@ void ShareStateClient::OnResult(const std::shared_ptr<Attempts>& attempts, State
       result.error != kCoordinatorLoadInProgress)
     return attempts->done(std::move(result));
   if (env_.loop->Now() >= attempts->deadline) return attempts->done({kCoordinatorNotAvailable});
-  env_.loop->RunAfter(attempts->backoff, guard_.Wrap([this, attempts] { Send(attempts); }));
-  attempts->backoff = std::min(2 * attempts->backoff, kMaxBackoff);
+  env_.loop->RunAfter(kBackoff.After(++attempts->failures),
+                      guard_.Wrap([this, attempts] { Send(attempts); }));
 }
 
 }  // namespace quorate

@@ -16,6 +16,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
+#include "base/backoff.h"
 #include "base/json_fields.h"
 #include "base/mutex.h"
 #include "base/posix/posix_file_system.h"
@@ -27,8 +28,8 @@ namespace quorate {
 namespace {
 
 constexpr const char* kTokenEndpointKey = "sasl.oauthbearer.token.endpoint.url";
-constexpr Millis kGrantBackoffFirst{100};
-constexpr Millis kGrantBackoffLast{800};
+constexpr Backoff kGrantBackoff{Millis(100), Millis(800)};
+constexpr int kGrantAttempts = 5;
 
 // The tokens of one endpoint. Threads that need a token wait for the same request.
 class EndpointTokens final : public BearerTokenSource {
@@ -58,10 +59,11 @@ class EndpointTokens final : public BearerTokenSource {
     PosixFileSystem files;
     IssuerRequest request = request_;
     const MonoTime deadline = clock_->Now() + request.timeout;
-    for (Millis backoff = kGrantBackoffFirst;; backoff *= 2) {
+    for (int attempt = 1;; ++attempt) {
+      const Micros backoff = kGrantBackoff.After(attempt);
       absl::StatusOr<std::string> body = CallIssuer(files, request);
-      request.timeout = std::chrono::floor<Millis>(deadline - clock_->Now()) - backoff;
-      if (!absl::IsUnavailable(body.status()) || backoff > kGrantBackoffLast ||
+      request.timeout = std::chrono::floor<Millis>(deadline - clock_->Now() - backoff);
+      if (!absl::IsUnavailable(body.status()) || attempt == kGrantAttempts ||
           request.timeout <= Millis(0))
         return body;
       std::this_thread::sleep_for(backoff);

@@ -11,7 +11,7 @@ from packager import licences
 from packager.build import Build, run
 from packager.target import Target
 
-# What the binary loads on demand (security/login/shared_library.h), and OpenSSL for old keystores.
+# What the binary loads on demand (base/shared_library.h), and OpenSSL for old keystores.
 ON_DEMAND = ["libcjose.so.0", "libcurl.so.4", "libgssapi_krb5.so.2", "ossl-modules/legacy.so"]
 # librdkafka's Kerberos support. client/blocking/sasl_plugins.cc looks for it in lib/quorate-sasl2.
 SASL_PLUGIN = "sasl2/libgssapiv2.so"

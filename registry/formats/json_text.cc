@@ -6,6 +6,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_format.h"
 #include "base/check.h"
+#include "base/json_string.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
 
@@ -303,21 +304,6 @@ void AppendJson(const JsonValue& value, const JsonStyle& style, std::string* out
     AppendJson(child, style, out);
   }
   out->push_back(is_object ? '}' : ']');
-}
-
-void AppendJsonString(std::string_view text, std::string* out) {
-  out->push_back('"');
-  for (const char byte : text) {
-    if (static_cast<uint8_t>(byte) >= 0x20 && byte != '"' && byte != '\\') {
-      out->push_back(byte);
-    } else if (const size_t index = kJsonEscapedBytes.find(byte); index != std::string_view::npos) {
-      out->push_back('\\');
-      out->push_back(kJsonEscapeLetters[index]);
-    } else {
-      out->append(byte < 0x10 ? "\\u000" : "\\u001").push_back("0123456789ABCDEF"[byte & 0xF]);
-    }
-  }
-  out->push_back('"');
 }
 
 std::string Abbreviated(std::string_view text) {

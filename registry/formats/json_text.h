@@ -84,8 +84,6 @@ struct JsonStyle {
 
 // Appends `value` without white space.
 void AppendJson(const JsonValue& value, const JsonStyle& style, std::string* out);
-// Appends `text` in quotes. REQUIRES: `text` is valid UTF-8.
-void AppendJsonString(std::string_view text, std::string* out);
 
 // For messages: `text` with its middle left out if it is long. Valid UTF-8 stays valid.
 std::string Abbreviated(std::string_view text);

@@ -12,9 +12,9 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/strip.h"
+#include "base/shared_library.h"
 #include "base/status_macros.h"
 #include "security/login/java_options.h"
-#include "security/login/shared_library.h"
 
 namespace quorate {
 namespace {

@@ -14,9 +14,9 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_format.h"
 #include "base/json_fields.h"
+#include "base/shared_library.h"
 #include "base/status_macros.h"
 #include "security/keys/openssl_call.h"
-#include "security/login/shared_library.h"
 
 namespace quorate {
 namespace {

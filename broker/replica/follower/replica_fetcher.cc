@@ -42,7 +42,7 @@ ReplicaFetcher::~ReplicaFetcher() {
 void ReplicaFetcher::SetEndpoint(const std::optional<Endpoint>& endpoint) {
   if (endpoint == endpoint_) return;
   endpoint_ = endpoint;
-  connect_backoff_ = Micros(0);
+  connect_failures_ = 0;
   env_->loop->Cancel(connect_timer_);
   connect_timer_ = TimerId::kNone;
   Disconnect();
@@ -53,7 +53,7 @@ void ReplicaFetcher::Add(const std::shared_ptr<Partition>& partition) {
   env_->loop->AssertOnLoop();
   Entry& entry = entries_[partition->id()];
   entry.partition = partition;
-  entry.backoff = Micros(0);
+  entry.failures = 0;
   entry.retry_at = MonoTime();
   touched_.insert(partition->id());
   ScheduleSend();
@@ -272,7 +272,7 @@ void ReplicaFetcher::OnDisconnected(const absl::Status& why) {
 
 void ReplicaFetcher::RetryConnectLater() {
   if (connect_timer_ != TimerId::kNone) return;
-  connect_timer_ = env_->loop->RunAfter(NextBackoff(&connect_backoff_), [this] {
+  connect_timer_ = env_->loop->RunAfter(PauseAfter(++connect_failures_), [this] {
     connect_timer_ = TimerId::kNone;
     MaybeSend();
   });
@@ -305,7 +305,7 @@ void ReplicaFetcher::HandleAnswers(const InFlight& request, const FetchResponse&
   env_->lost_leaders->OnAnswer(leader_);
   contact_.OnResponse();
   if (request.void_session) return;
-  connect_backoff_ = Micros(0);
+  connect_failures_ = 0;
   if (response.error_code != 0) {
     const auto error = static_cast<KafkaError>(response.error_code);
     VLOG(1) << "fetcher of leader " << leader_ << ": " << KafkaStatus(error);
@@ -369,23 +369,21 @@ void ReplicaFetcher::OnAnswerTaken(const TopicPartition& id, Partition::AnswerRe
   if (result == Partition::AnswerResult::kRetry) {
     Delay(id, &entry->second);
   } else if (was_ok) {
-    entry->second.backoff = Micros(0);
+    entry->second.failures = 0;
   }
 }
 
 void ReplicaFetcher::Delay(const TopicPartition& id, Entry* entry) {
   // Each request looks at all partitions that wait, so their retries are due together.
   const Micros step = kRetryStepPerPartition * static_cast<int64_t>(std::bit_ceil(entries_.size()));
-  const MonoTime due = env_->loop->Now() + NextBackoff(&entry->backoff);
+  const MonoTime due = env_->loop->Now() + PauseAfter(++entry->failures);
   entry->retry_at = due + (step - (due - MonoTime()) % step) % step;
   touched_.insert(id);
   ArmRetryTimer(entry->retry_at);
 }
 
-Micros ReplicaFetcher::NextBackoff(Micros* backoff) {
-  *backoff = std::clamp(*backoff * 2, env_->backoff_min, env_->backoff_max);
-  if (BUGGIFY("fetcher.retry_at_once", 0.3)) return Micros(1);
-  return Micros(env_->random->Between(backoff->count() / 2, backoff->count()));
+Micros ReplicaFetcher::PauseAfter(int64_t failures) {
+  return env_->backoff.JitteredAfter(failures, *env_->random);
 }
 
 void ReplicaFetcher::ArmRetryTimer(MonoTime at) {

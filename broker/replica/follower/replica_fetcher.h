@@ -27,6 +27,7 @@
 
 #include "absl/container/btree_map.h"
 #include "absl/status/statusor.h"
+#include "base/backoff.h"
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/network.h"
@@ -52,8 +53,7 @@ struct FetcherEnv {
   Micros wait_max{0};
   int32_t partition_max_bytes = 0;
   int32_t response_max_bytes = 0;
-  Micros backoff_min{0};
-  Micros backoff_max{0};
+  Backoff backoff;
   Micros patience{0};  // with a leader that does not answer
   // How long a fetch waits for the writes and flushes of its partitions before it leaves those
   // out; 0: for ever. With several disks, a stalled one must not hold up the others.
@@ -81,8 +81,8 @@ class ReplicaFetcher {
  private:
   struct Entry {
     std::shared_ptr<Partition> partition;
-    Micros backoff{0};
-    MonoTime retry_at;  // not fetched before
+    int64_t failures = 0;  // in a row
+    MonoTime retry_at;     // not fetched before
     bool flushing = false;
     // A throttled partition waits for its turn, pays for one portion, and gets back what the answer
     // did not bring.
@@ -120,7 +120,7 @@ class ReplicaFetcher {
   void OnAnswerTaken(const TopicPartition& id, Partition::AnswerResult result, bool was_ok);
   void Delay(const TopicPartition& id, Entry* entry);
   // Exponential with jitter: in [next / 2, next].
-  Micros NextBackoff(Micros* backoff);
+  Micros PauseAfter(int64_t failures);
   void ArmRetryTimer(MonoTime at);
 
   const FetcherEnv* const env_;
@@ -130,7 +130,7 @@ class ReplicaFetcher {
   bool connecting_ = false;
   uint64_t connect_generation_ = 0;
   TimerId connect_timer_ = TimerId::kNone;
-  Micros connect_backoff_{0};
+  int64_t connect_failures_ = 0;  // in a row
   LeaderContact contact_;
 
   std::map<TopicPartition, Entry> entries_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/backoff.h"
 #include "base/check.h"
 #include "base/event_loop.h"
 #include "base/fault_point.h"
@@ -10,13 +11,12 @@
 namespace quorate {
 namespace {
 
-constexpr Micros kBackoffMin = std::chrono::milliseconds(50);
-constexpr Micros kBackoffMax = std::chrono::seconds(1);
+constexpr Backoff kProposalBackoff{Millis(50), Millis(1000)};
 
 }  // namespace
 
 void IsrProposals::BeginEpoch() {
-  backoff_ = Micros(0);
+  failures_ = 0;
   submitted_.reset();
 }
 
@@ -69,18 +69,17 @@ void IsrProposals::OnOutcome(const IsrProposal& proposal, const IsrOutcome& told
   }
   switch (leader_->OnOutcome(proposal, outcome, env_->loop->Now())) {
     case ProposalFate::kCommitted:
-      backoff_ = Micros(0);
+      failures_ = 0;
       CountChange(before);
       owner_->OnIsrChanged();
       return;
     case ProposalFate::kRefused:
       env_->failed_isr_updates += !outcome.status.ok();
-      RetryLater(kBackoffMax);
+      RetryLater(kProposalBackoff.max);
       return;
     case ProposalFate::kUnknown:
       ++env_->failed_isr_updates;
-      backoff_ = std::clamp(backoff_ * 2, kBackoffMin, kBackoffMax);
-      RetryLater(backoff_);
+      RetryLater(kProposalBackoff.After(++failures_));
       return;
   }
 }

@@ -66,7 +66,7 @@ class IsrProposals {
   Owner* const owner_;
   TimerId lag_timer_ = TimerId::kNone;
   TimerId retry_timer_ = TimerId::kNone;
-  Micros backoff_{0};
+  int64_t failures_ = 0;  // in a row
   // Partition epoch of the proposal whose outcome is not known yet. It must not be sent twice: if
   // the controller refused one copy and carried out the other, the committed ISR would have a
   // member for which this leader does not wait.

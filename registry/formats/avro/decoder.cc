@@ -12,6 +12,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_format.h"
 #include "base/check.h"
+#include "base/json_string.h"
 #include "base/printable.h"
 #include "registry/formats/avro/logical_types.h"
 #include "registry/formats/avro/value_path.h"
@@ -66,22 +67,6 @@ void PrintReal(std::string_view bytes, std::string* out) {
   char buffer[32];
   const std::string_view text(buffer, std::to_chars(buffer, std::end(buffer), real).ptr);
   out->append(text).append(text.find_first_of(".e") == std::string_view::npos ? ".0" : "");
-}
-
-// Escapes all but printable ASCII, so that the bytes do not look like text that they are not.
-void PrintBytes(std::string_view bytes, std::string* out) {
-  constexpr std::string_view kDigits = "0123456789ABCDEF";
-  out->push_back('"');
-  for (const char byte : bytes) {
-    if (out->size() > kMaxDecodedBytes) return;
-    const auto code = static_cast<uint8_t>(byte);
-    if (code < 0x20 || code >= 0x7F) {
-      out->append("\\u00").append({kDigits[code >> 4], kDigits[code & 0xF]});
-    } else {
-      out->append(byte == '"' || byte == '\\' ? "\\" : "").push_back(byte);
-    }
-  }
-  out->push_back('"');
 }
 
 // Each function that returns false has set `error_`. Each value prints at least one byte, so the
@@ -177,7 +162,7 @@ class ValueDecoder {
                                        : std::nullopt) {
       out_.append(*number);
     } else {
-      PrintBytes(*bytes, &out_);
+      AppendJsonBytes(*bytes, kMaxDecodedBytes, &out_);
     }
     return true;
   }

@@ -10,6 +10,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
 #include "base/check.h"
+#include "base/json_string.h"
 #include "registry/formats/json_number.h"
 #include "registry/formats/schema.h"
 

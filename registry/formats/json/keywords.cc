@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/check.h"
+#include "base/json_string.h"
 #include "base/status_macros.h"
 
 namespace quorate::json_schema {

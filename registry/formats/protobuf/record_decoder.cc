@@ -11,6 +11,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_format.h"
 #include "base/check.h"
+#include "base/json_string.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "registry/formats/protobuf/name_clashes.h"
@@ -187,19 +188,8 @@ class RecordDecoder {
 
   absl::Status PrintString(const Field& field, std::string_view text) {
     if (!IsUtf8(text)) return FieldError(field, "is not valid UTF-8");
-    json_ += '"';
-    for (const char c : text) {
-      if (c == '"' || c == '\\') {
-        (json_ += '\\') += c;
-      } else if (c == '\n') {
-        json_ += "\\n";
-      } else if (static_cast<uint8_t>(c) < 0x20) {
-        absl::StrAppendFormat(&json_, "\\u%04x", static_cast<int>(c));
-      } else {
-        json_ += c;
-      }
-    }
-    return Print("\"");
+    AppendJsonString(text, &json_);
+    return CheckSize();
   }
 
   void PrintComma() {

@@ -1,4 +1,4 @@
-#include "security/login/shared_library.h"
+#include "base/shared_library.h"
 
 #include <dlfcn.h>
 

@@ -1,4 +1,4 @@
-// client/http_client.h
+// base/http_client.h
 //
 // HttpClient sends single requests with libcurl, which it loads at first use. It follows no
 // redirect, and reuses idle connections.
@@ -12,8 +12,10 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
+#include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/clock.h"
 #include "base/mutex.h"
@@ -35,11 +37,13 @@ struct OutgoingRequest {
   std::vector<std::string> headers = {};
   std::span<const std::string_view> body = {};  // of PUT and POST
   std::string ca_file = {};
+  std::optional<std::string> trusted_pem = {};  // the only CAs, in place of `ca_file`
   std::optional<RequestSigner> signer = {};
   bool may_use_proxy = true;
   Millis stall_timeout{20'000};  // for the connection, and for each byte
+  Millis timeout{0};             // for the whole exchange; zero: none
   int64_t max_response_bytes = 1 << 20;
-  std::function<bool()> is_cancelled = nullptr;  // is asked at least once a second
+  std::function<bool()> is_cancelled = nullptr;  // is asked every 20 ms
 };
 
 // A response with any status.
@@ -59,13 +63,17 @@ class HttpClient {
   HttpClient(const HttpClient&) = delete;
   HttpClient& operator=(const HttpClient&) = delete;
 
+  // Loads libcurl ahead of the first request. ERRORS: kFailedPrecondition: it is missing.
+  static absl::Status Prepare();
+
   // ERRORS: kUnavailable; kFailedPrecondition for TLS and for a missing libcurl; kDataLoss for a
   // response that is too large; kCancelled.
   absl::StatusOr<IncomingResponse> Send(const OutgoingRequest& request);
 
  private:
   Mutex mu_;
-  std::vector<void*> idle_handles_ ABSL_GUARDED_BY(mu_);
+  // An easy handle, and the multi handle that keeps its connections.
+  std::vector<std::pair<void*, void*>> idle_handles_ ABSL_GUARDED_BY(mu_);
 };
 
 }  // namespace quorate

@@ -1,4 +1,4 @@
-#include "client/http_client.h"
+#include "base/http_client.h"
 
 #include <curl/curl.h>
 
@@ -9,35 +9,44 @@
 
 #include "absl/strings/numbers.h"
 #include "base/check.h"
+#include "base/shared_library.h"
 #include "base/status_macros.h"
-#include "security/login/shared_library.h"
 
 namespace quorate {
 namespace {
 
 using CurlLong = long;  // NOLINT(google-runtime-int): libcurl's type
 
-struct StoreCurl {
+constexpr int kCancelCheckMs = 20;
+
+struct Curl {
   SharedLibrary library{"libcurl.so.4", "libcurl4"};
   Q_LIBRARY_FUNCTION(curl_easy_init);
   Q_LIBRARY_FUNCTION(curl_easy_reset);
   Q_LIBRARY_FUNCTION(curl_easy_setopt);
-  Q_LIBRARY_FUNCTION(curl_easy_perform);
   Q_LIBRARY_FUNCTION(curl_easy_getinfo);
   Q_LIBRARY_FUNCTION(curl_easy_header);
   Q_LIBRARY_FUNCTION(curl_easy_strerror);
   Q_LIBRARY_FUNCTION(curl_easy_cleanup);
+  Q_LIBRARY_FUNCTION(curl_multi_init);
+  Q_LIBRARY_FUNCTION(curl_multi_add_handle);
+  Q_LIBRARY_FUNCTION(curl_multi_perform);
+  Q_LIBRARY_FUNCTION(curl_multi_poll);
+  Q_LIBRARY_FUNCTION(curl_multi_info_read);
+  Q_LIBRARY_FUNCTION(curl_multi_remove_handle);
+  Q_LIBRARY_FUNCTION(curl_multi_cleanup);
   Q_LIBRARY_FUNCTION(curl_getdate);
   Q_LIBRARY_FUNCTION(curl_slist_append);
   Q_LIBRARY_FUNCTION(curl_slist_free_all);
 };
 
-// One HTTP exchange.
-class StoreTransfer {
+// One HTTP exchange. It uses the multi interface, because only that can be abandoned at any time.
+class CurlTransfer {
  public:
-  StoreTransfer(const StoreCurl& curl, CURL* handle, const OutgoingRequest& request)
-      : curl_(curl), handle_(handle), request_(request) {}
-  ~StoreTransfer() {
+  CurlTransfer(const Curl& curl, CURL* handle, CURLM* multi, const OutgoingRequest& request)
+      : curl_(curl), handle_(handle), multi_(multi), request_(request) {}
+  ~CurlTransfer() {
+    curl_.curl_multi_remove_handle(multi_, handle_);
     curl_.curl_easy_reset(handle_);
     curl_.curl_slist_free_all(headers_);
   }
@@ -45,13 +54,16 @@ class StoreTransfer {
   absl::StatusOr<IncomingResponse> Run() {
     Configure();
     if (request_.method == "PUT" || request_.method == "POST") ConfigureUpload();
-    if (!is_configured_)
+    if (!is_configured_ || curl_.curl_multi_add_handle(multi_, handle_) != CURLM_OK)
       return absl::FailedPreconditionError("libcurl rejects the request; it must be 7.87 or later");
-    const CURLcode code = curl_.curl_easy_perform(handle_);
+    const CURLcode code = Perform();
     const std::string text = request_.name + ": " + curl_.curl_easy_strerror(code);
     if (code == CURLE_ABORTED_BY_CALLBACK) return absl::CancelledError("interrupted");
     if (code == CURLE_WRITE_ERROR)
       return absl::DataLossError(request_.name + ": the response is implausibly large");
+    if (request_.trusted_pem &&
+        (code == CURLE_SSL_CACERT_BADFILE || code == CURLE_PEER_FAILED_VERIFICATION))
+      return absl::FailedPreconditionError(text);
     if (code == CURLE_SSL_CACERT_BADFILE)
       return absl::FailedPreconditionError(
           request_.ca_file + " is missing or has no PEM certificate; check --ca-file");
@@ -71,6 +83,16 @@ class StoreTransfer {
   }
 
  private:
+  CURLcode Perform() {
+    int count = 0;
+    while (curl_.curl_multi_perform(multi_, &count) == CURLM_OK && count > 0) {
+      if (request_.is_cancelled && request_.is_cancelled()) return CURLE_ABORTED_BY_CALLBACK;
+      curl_.curl_multi_poll(multi_, nullptr, 0, kCancelCheckMs, nullptr);
+    }
+    const CURLMsg* const end = curl_.curl_multi_info_read(multi_, &count);
+    return end == nullptr ? CURLE_RECV_ERROR : end->data.result;
+  }
+
   template <typename Value>
   void Set(CURLoption option, Value value) {
     is_configured_ &= curl_.curl_easy_setopt(handle_, option, value) == CURLE_OK;
@@ -89,17 +111,22 @@ class StoreTransfer {
     Set(CURLOPT_CUSTOMREQUEST, request_.method.c_str());
     Set(CURLOPT_USERAGENT, "quorate");
     Set(CURLOPT_NOSIGNAL, 1L);
+    Set(CURLOPT_QUICK_EXIT, 1L);  // An abandoned request does not wait for its DNS lookup.
+    Set(CURLOPT_TIMEOUT_MS, request_.timeout.count());
     Set(CURLOPT_CONNECTTIMEOUT, stall_seconds);
     Set(CURLOPT_LOW_SPEED_LIMIT, 1L);
     Set(CURLOPT_LOW_SPEED_TIME, stall_seconds);
     Set(CURLOPT_BUFFERSIZE, 256L << 10);
     Set(CURLOPT_WRITEFUNCTION, &Receive);
     Set(CURLOPT_WRITEDATA, this);
-    Set(CURLOPT_NOPROGRESS, request_.is_cancelled ? 0L : 1L);
-    Set(CURLOPT_XFERINFOFUNCTION, &IsCancelled);
-    Set(CURLOPT_XFERINFODATA, this);
     if (!request_.may_use_proxy) Set(CURLOPT_PROXY, "");
-    if (!request_.ca_file.empty()) {
+    if (request_.trusted_pem) {
+      std::string pem = *request_.trusted_pem;
+      curl_blob trusted{pem.data(), pem.size(), CURL_BLOB_COPY};
+      Set(CURLOPT_CAINFO_BLOB, &trusted);
+      Set<const char*>(CURLOPT_CAINFO, nullptr);
+      Set<const char*>(CURLOPT_CAPATH, nullptr);
+    } else if (!request_.ca_file.empty()) {
       Set(CURLOPT_CAINFO, request_.ca_file.c_str());
       Set<const char*>(CURLOPT_CAPATH, nullptr);
     }
@@ -123,22 +150,17 @@ class StoreTransfer {
     Set(CURLOPT_READDATA, this);
   }
 
-  static int IsCancelled(const StoreTransfer* self, curl_off_t /*to_get*/, curl_off_t /*got*/,
-                         curl_off_t /*to_send*/, curl_off_t /*sent*/) {
-    return self->request_.is_cancelled() ? 1 : 0;
-  }
-
-  static size_t Receive(const char* bytes, size_t /*one*/, size_t size, StoreTransfer* self) {
+  static size_t Receive(const char* bytes, size_t /*one*/, size_t size, CurlTransfer* self) {
     std::string& body = self->response_.body;
     size_t announced = 0;
     if (body.empty() && absl::SimpleAtoi(self->Header("Content-Length"), &announced))
       body.reserve(std::min<size_t>(announced, 32 << 20));
-    if (std::ssize(body) > self->request_.max_response_bytes) return 0;
+    if (std::cmp_greater(body.size() + size, self->request_.max_response_bytes)) return 0;
     body.append(bytes, size);
     return size;
   }
 
-  static size_t Provide(char* out, size_t /*one*/, size_t size, StoreTransfer* self) {
+  static size_t Provide(char* out, size_t /*one*/, size_t size, CurlTransfer* self) {
     while (self->unsent_.empty() && self->next_piece_ < self->request_.body.size())
       self->unsent_ = self->request_.body[self->next_piece_++];
     const size_t length = self->unsent_.copy(out, size);
@@ -146,8 +168,9 @@ class StoreTransfer {
     return length;
   }
 
-  const StoreCurl& curl_;
+  const Curl& curl_;
   CURL* const handle_;
+  CURLM* const multi_;
   const OutgoingRequest& request_;
   curl_slist* headers_ = nullptr;
   bool is_configured_ = true;
@@ -159,24 +182,31 @@ class StoreTransfer {
 }  // namespace
 
 HttpClient::~HttpClient() {
-  for (void* const handle : idle_handles_) (*LoadLibrary<StoreCurl>())->curl_easy_cleanup(handle);
+  for (const auto& [handle, multi] : idle_handles_) {
+    const Curl& curl = **LoadLibrary<Curl>();
+    curl.curl_easy_cleanup(handle);
+    curl.curl_multi_cleanup(multi);
+  }
 }
+
+absl::Status HttpClient::Prepare() { return LoadLibrary<Curl>().status(); }
 
 absl::StatusOr<IncomingResponse> HttpClient::Send(const OutgoingRequest& request) {
   QCHECK(!request.name.empty());
   QCHECK(request.body.empty() || request.method == "PUT" || request.method == "POST");
-  Q_ASSIGN_OR_RETURN(const StoreCurl* const curl, LoadLibrary<StoreCurl>());
-  CURL* handle = nullptr;
+  Q_ASSIGN_OR_RETURN(const Curl* const curl, LoadLibrary<Curl>());
+  std::pair<CURL*, CURLM*> handles;
   {
     const MutexLock lock(&mu_);
-    if (idle_handles_.empty()) idle_handles_.push_back(curl->curl_easy_init());
-    handle = idle_handles_.back();
+    if (idle_handles_.empty())
+      idle_handles_.emplace_back(curl->curl_easy_init(), curl->curl_multi_init());
+    handles = idle_handles_.back();
     idle_handles_.pop_back();
   }
-  QCHECK(handle != nullptr);
-  auto response = StoreTransfer(*curl, handle, request).Run();
+  QCHECK(handles.first != nullptr && handles.second != nullptr);
+  auto response = CurlTransfer(*curl, handles.first, handles.second, request).Run();
   const MutexLock lock(&mu_);
-  idle_handles_.push_back(handle);
+  idle_handles_.push_back(handles);
   return response;
 }
 

@@ -1,4 +1,4 @@
-// security/login/shared_library.h
+// base/shared_library.h
 //
 // Loads a library when a feature first needs it, so that other processes do not pay for it.
 //
