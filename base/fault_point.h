@@ -10,9 +10,9 @@
 //   FAILPOINT("area.step")     tells that a step towards durability is reached: the simulation may
 //                              end the process or its machine right here. What the code goes on to
 //                              do in this event has no effect any more.
-//   MUTANT("name")             true while this known bug is enabled: the code then breaks a rule,
-//                              so that tests can show that they find it. sim/cluster/mutants.cc
-//                              lists and describes the mutants. They need no decider.
+//   MUTANT("name")             true while this known bug is on: the code then breaks a rule, so
+//                              that tests can show that they find it. sim/cluster/mutants.cc lists
+//                              and describes the mutants. They need no decider.
 //
 // A name may be used at several places; it is registered before main, whether its place is ever
 // reached or not. Pure code (raft/core, codecs) has no points: its callers have them.

@@ -3,7 +3,7 @@
 // JsonFields reads typed fields of a JSON object that another process wrote, and remembers the
 // first one that is missing or has another type. The JSON library's own accessors abort on those.
 //
-//   const json parsed = json::parse(text, nullptr, /*allow_exceptions=*/false);
+//   const json parsed = ParseJson(text);
 //   JsonFields fields(parsed);
 //   fields.Read("name", &name);
 //   fields.ReadEach("items", [&](auto& item) { item.Read("offset", &offsets.emplace_back()); });

@@ -11,6 +11,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "base/json_parse.h"
 #include "base/printable.h"
 #include "chaos/finding.h"
 
@@ -73,7 +74,7 @@ absl::StatusOr<std::vector<AcceptedFinding>> ParseAccepted(const std::vector<std
 }
 
 int64_t Accept(const std::vector<AcceptedFinding>& accepted, std::string* verdict) {
-  json parsed = json::parse(*verdict);
+  json parsed = ParseOwnJson(*verdict);
   int64_t left = 0;
   for (json& finding : parsed["findings"]) {
     const auto fits = [&finding](const std::string& pattern, const char* field) {

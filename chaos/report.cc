@@ -10,6 +10,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/strip.h"
+#include "base/json_parse.h"
 #include "chaos/finding.h"
 #include "chaos/page_parts.h"
 #include "chaos/results/result_line.h"
@@ -41,7 +42,7 @@ std::vector<TimelineMark> MarksOf(const json& list, const char* text) {
 class Page {
  public:
   Page(const std::string& verdict, const std::string& subject)
-      : text_(verdict), verdict_(json::parse(verdict)), subject_(subject) {}
+      : text_(verdict), verdict_(ParseOwnJson(verdict)), subject_(subject) {}
 
   std::string Make() {
     const Coverage coverage = CoverageIn(text_);
@@ -190,7 +191,7 @@ std::string JunitOutput(const Coverage& coverage) {
 }
 
 std::string JunitReport(const std::string& verdict_text, const std::string& subject) {
-  const json verdict = json::parse(verdict_text);
+  const json verdict = ParseOwnJson(verdict_text);
   const Coverage coverage = CoverageIn(verdict_text);
   std::string tests;
   int cases = 0;

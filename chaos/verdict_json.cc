@@ -6,6 +6,7 @@
 
 #include "absl/status/status.h"
 #include "base/json_fields.h"
+#include "base/json_parse.h"
 #include "chaos/silence.h"
 
 namespace quorate::chaos {
@@ -83,7 +84,7 @@ std::string VerdictJson(const Evidence& evidence, const Verdict& judged, MonoTim
 }
 
 Coverage CoverageIn(const std::string& verdict) {
-  const json parsed = json::parse(verdict, nullptr, /*allow_exceptions=*/false);
+  const json parsed = ParseJson(verdict);
   JsonFields fields(parsed);
   Coverage coverage;
   fields.ReadOptional("checked", &coverage.checked);
@@ -126,7 +127,7 @@ std::string WorksJson(const std::vector<Work>& works) {
 absl::StatusOr<std::vector<Work>> ParseWorks(const std::string& text) {
   std::vector<Work> works;
   if (text.empty()) return works;
-  const json parsed = json::parse(text, nullptr, /*allow_exceptions=*/false);
+  const json parsed = ParseJson(text);
   JsonFields fields(parsed);
   fields.ReadEach("works", [&works](auto& one) {
     Work& work = works.emplace_back();

@@ -18,6 +18,7 @@
 #include "absl/functional/function_ref.h"
 #include "absl/strings/str_format.h"
 #include "base/json_fields.h"
+#include "base/json_parse.h"
 #include "base/posix/posix_clock.h"
 #include "base/posix/posix_file_system.h"
 #include "base/posix/posix_random.h"
@@ -72,7 +73,7 @@ json ToJson(const KeptCluster& cluster) {
 }
 
 absl::StatusOr<KeptCluster> FromJson(const std::string& text) {
-  const json entry = json::parse(text, nullptr, /*allow_exceptions=*/false);
+  const json entry = ParseJson(text);
   if (!entry.is_object()) return absl::DataLossError("not the entry of a cluster");
   KeptCluster cluster;
   JsonFields fields(entry);
@@ -255,7 +256,7 @@ absl::StatusOr<KeptCluster> StartKeptCluster(const KeepOptions& options) {
   const absl::Cleanup close_end = [&] { close(ends[0]); };
   if (keeper < 0) return absl::InternalError(absl::StrFormat("fork: %s", strerror(error)));
   Q_ASSIGN_OR_RETURN(const std::string text, AwaitReport(options, keeper, ends[0]));
-  const json said = json::parse(text, nullptr, /*allow_exceptions=*/false);
+  const json said = ParseJson(text);
   if (said.is_object() && said.contains("error")) {
     return absl::Status(static_cast<absl::StatusCode>(said.value("code", 13)),
                         said.value("error", ""));

@@ -14,6 +14,7 @@
 #include "backup/store/s3_settings.h"
 #include "backup/store/xml_element.h"
 #include "base/check.h"
+#include "base/json_parse.h"
 #include "base/status_macros.h"
 #include "security/keys/machine_trust.h"
 
@@ -54,7 +55,7 @@ absl::StatusOr<AwsCredentials> WithExpiration(AwsCredentials credentials, const 
 }
 
 absl::StatusOr<AwsCredentials> CredentialsInJson(const std::string& text, const std::string& name) {
-  const auto object = nlohmann::json::parse(text, nullptr, /*allow_exceptions=*/false);
+  const auto object = ParseJson(text);
   if (!object.is_object())
     return absl::FailedPreconditionError("no S3 credentials from " + name + ": expected JSON");
   const auto field = [&object](const char* key) {

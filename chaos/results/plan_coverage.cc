@@ -5,6 +5,7 @@
 #include <set>
 
 #include "absl/strings/str_join.h"
+#include "base/json_parse.h"
 
 namespace quorate::chaos {
 namespace {
@@ -47,7 +48,7 @@ json StepJson(const json& verdict, const std::vector<StepReport>& steps, size_t 
 
 std::string WithPlanCoverage(const std::string& verdict, const std::vector<StepReport>& steps,
                              const std::string& shortfall) {
-  json parsed = json::parse(verdict);
+  json parsed = ParseOwnJson(verdict);
   std::set<std::string> events;
   for (const json& event : parsed["events"]) events.insert(event.value("what", ""));
   const auto has_matched = [&events](const std::string& rule) { return events.contains(rule); };

@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "absl/strings/str_format.h"
+#include "base/json_parse.h"
 #include "base/printable.h"
 
 namespace quorate::chaos {
@@ -36,11 +37,11 @@ std::string ResultLine(TestOutcome outcome, const std::string& figures) {
 }
 
 TestOutcome OutcomeOfVerdict(const std::string& verdict) {
-  return OutcomeOfParsed(json::parse(verdict));
+  return OutcomeOfParsed(ParseOwnJson(verdict));
 }
 
 std::string ResultLineOfVerdict(const std::string& verdict) {
-  const json parsed = json::parse(verdict);
+  const json parsed = ParseOwnJson(verdict);
   const int64_t open = CountOpenFindings(parsed);
   std::string figures = Counted(open, "finding");
   if (const int64_t accepted = std::ssize(parsed["findings"]) - open; accepted > 0)

@@ -7,6 +7,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "base/error_reason.h"
+#include "base/json_parse.h"
 #include "base/status_macros.h"
 #include "client/blocking/admin_client.h"
 #include "client/blocking/http_call.h"
@@ -41,7 +42,7 @@ absl::StatusOr<std::string> ChaosControl::Ask(const std::string& method, const s
   const absl::StatusOr<HttpMessage> answer = HttpCall(url, method, target, body, timeout_ms);
   if (absl::IsUnavailable(answer.status())) return Unreached(answer.status());
   if (!answer.ok()) return answer.status();
-  const json said = json::parse(answer->body, nullptr, /*allow_exceptions=*/false);
+  const json said = ParseJson(answer->body);
   if (!said.is_object()) return NoControl(url);
   if (answer->status < 400) return answer->body;
   const auto error = said.find("error");
@@ -58,7 +59,7 @@ absl::StatusOr<std::vector<std::string>> ChaosControl::Texts(const std::string& 
                                                              const char* list,
                                                              const char* field) const {
   Q_ASSIGN_OR_RETURN(const std::string answer, Ask("GET", target));
-  const json found = json::parse(answer).value(list, json::array());
+  const json found = ParseOwnJson(answer).value(list, json::array());
   if (!found.is_array()) return NoControl(url);
   std::vector<std::string> texts;
   for (const json& one : found) {

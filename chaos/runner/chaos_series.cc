@@ -11,6 +11,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_replace.h"
 #include "base/check.h"
+#include "base/json_parse.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "chaos/evidence.h"
@@ -150,7 +151,7 @@ absl::StatusOr<std::string> ChaosSeries::AddRule(const PlanStep& step) {
   const auto add = [&](const std::string& text) -> absl::Status {
     Q_ASSIGN_OR_RETURN(const std::string added,
                        control_.Ask("POST", "/v1/rules?for=" + step.life, text));
-    reports_.back().rules.push_back(nlohmann::json::parse(added).value("rule", ""));
+    reports_.back().rules.push_back(ParseOwnJson(added).value("rule", ""));
     return absl::OkStatus();
   };
   if (!absl::StrContains(rule, "{client}")) {
@@ -241,7 +242,7 @@ absl::Status ChaosSeries::KillWhileHeld(ChaosProgram& program, const std::string
   const std::string rule = absl::StrFormat(
       "%s%s%s -> %s", requests, program.name().empty() ? "" : " service=", program.name(), effect);
   Q_ASSIGN_OR_RETURN(const std::string added, control_.Ask("POST", "/v1/rules", rule));
-  const int64_t id = json::parse(added).value("id", int64_t{0});
+  const int64_t id = ParseOwnJson(added).value("id", int64_t{0});
   const absl::Cleanup remove = [&] {
     IgnoreError(control_.Ask("DELETE", absl::StrFormat("/v1/rules/%d", id)).status(),
                 "all rules end with the plan");
@@ -250,7 +251,7 @@ absl::Status ChaosSeries::KillWhileHeld(ChaosProgram& program, const std::string
     Q_ASSIGN_OR_RETURN(const bool goes_on, Wait(Millis(kLookMs)));
     if (!goes_on) return absl::CancelledError("interrupted");
     Q_ASSIGN_OR_RETURN(const std::string rules, control_.Ask("GET", "/v1/rules"));
-    for (const json& one : json::parse(rules).value("rules", json::array())) {
+    for (const json& one : ParseOwnJson(rules).value("rules", json::array())) {
       if (one["id"] != id || one["struck"] == 0) continue;
       // Without a delay, the program stands still while the broker carries out the request.
       if (delay == Micros(0)) program.Pause();

@@ -9,6 +9,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
 #include "base/check.h"
+#include "base/json_parse.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
 
@@ -36,7 +37,7 @@ absl::StatusOr<std::optional<std::string>> BytesIn(const json& object, const std
 }
 
 absl::StatusOr<InputRecord> ParseJsonRecord(const std::string& line) {
-  const json object = json::parse(line, nullptr, /*allow_exceptions=*/false);
+  const json object = ParseJson(line);
   if (!object.is_object() || !(object.contains("value") || object.contains("value_base64"))) {
     return absl::InvalidArgumentError(
         R"(a JSON object with a "value" is expected, as `quorate consume -o jsonl` prints it)");

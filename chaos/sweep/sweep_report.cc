@@ -11,6 +11,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/strip.h"
+#include "base/json_parse.h"
 #include "base/printable.h"
 #include "chaos/page_parts.h"
 #include "chaos/report.h"
@@ -36,7 +37,7 @@ pre{font:.85em/1.5 ui-monospace,monospace;white-space:pre-wrap;margin:.5rem 0}
 // The findings or the notes of a try; each text without the failure, which the try's name says.
 json ListOf(const Try& one, const char* list) {
   if (one.result.verdict.empty()) return json::array();
-  json found = json::parse(one.result.verdict)[list];
+  json found = ParseOwnJson(one.result.verdict)[list];
   for (json& finding : found) {
     const std::string text = finding.value("text", "");
     finding["text"] =

@@ -7,6 +7,8 @@
 #include <tuple>
 #include <utility>
 
+#include "base/json_parse.h"
+
 namespace quorate::chaos {
 namespace {
 
@@ -38,8 +40,8 @@ Outcome OutcomeOf(const std::vector<AcceptedFinding>& accepted, TryResult* resul
   if (result->verdict.empty()) return Outcome::kNotReached;
   if (Accept(accepted, &result->verdict) > 0) return Outcome::kFailed;
   if (!result->skipped.empty()) return Outcome::kSkipped;
-  return nlohmann::json::parse(result->verdict)["findings"].empty() ? Outcome::kSurvived
-                                                                    : Outcome::kAccepted;
+  return ParseOwnJson(result->verdict)["findings"].empty() ? Outcome::kSurvived
+                                                           : Outcome::kAccepted;
 }
 
 Tally::Tally(std::vector<Moment> moments, std::optional<Mishap> only,

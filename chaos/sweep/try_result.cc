@@ -5,6 +5,7 @@
 
 #include "absl/status/status.h"
 #include "base/json_fields.h"
+#include "base/json_parse.h"
 
 namespace quorate::chaos {
 
@@ -33,7 +34,7 @@ std::string Encode(const TryResult& result) {
 
 absl::StatusOr<TryResult> DecodeTryResult(const std::string& text) {
   TryResult result;
-  const json parsed = json::parse(text, nullptr, /*allow_exceptions=*/false);
+  const json parsed = ParseJson(text);
   JsonFields fields(parsed);
   fields.Read("struck", &result.struck);
   fields.Read("verdict", &result.verdict);

@@ -13,6 +13,7 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "base/json_parse.h"
 #include "base/posix/posix_random.h"
 #include "base/status_macros.h"
 #include "chaos/runner/chaos_host.h"
@@ -139,7 +140,7 @@ int ListChaosRules(const ChaosOptions& options) {
     return kExitDone;
   }
   std::vector<std::vector<std::string>> rows;
-  for (const json& rule : json::parse(*answer).value("rules", json::array())) {
+  for (const json& rule : ParseOwnJson(*answer).value("rules", json::array())) {
     const std::string client = rule.value("last_client", "");
     rows.push_back({std::to_string(rule.value("id", 0)), Left(rule),
                     std::to_string(rule.value("struck", 0)),
@@ -162,7 +163,7 @@ int AddChaosRule(const AddOptions& options) {
   if (options.chaos.output == "json") {
     Print(*answer);
   } else {
-    const json rule = json::parse(*answer);
+    const json rule = ParseOwnJson(*answer);
     PrintLine(absl::StrFormat("Rule %d is on for %s", rule.value("id", 0), Left(rule)));
   }
   return kExitDone;

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_format.h"
 #include "admin/topics.h"
+#include "base/json_parse.h"
 #include "base/status_macros.h"
 #include "chaos/runner/chaos_events.h"
 #include "client/blocking/admin_client.h"
@@ -136,7 +137,7 @@ absl::StatusOr<bool> Failures::AreOver() {
   if (clock_.Now() < event_end_) return false;
   if (!control_.quickstart) {
     Q_ASSIGN_OR_RETURN(const std::string rules, control_.Ask("GET", "/v1/rules"));
-    for (const json& rule : json::parse(rules).value("rules", json::array())) {
+    for (const json& rule : ParseOwnJson(rules).value("rules", json::array())) {
       if (rule.value("ends_in_ms", int64_t{0}) > 0) return false;
     }
   }

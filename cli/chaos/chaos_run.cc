@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "base/json_parse.h"
 #include "base/status_macros.h"
 #include "chaos/plan.h"
 #include "chaos/results/poison.h"
@@ -128,7 +129,7 @@ int ReportPlanOutcome(const RunOptions& options, const std::vector<chaos::PlanSt
                        !options.attach && options.shrink_minutes > 0;
   if (shrinks && options.output == "json") {
     const Reproduction found = FindReproduction(options, plan, outcome);
-    json verdict = json::parse(outcome.verdict);
+    json verdict = ParseOwnJson(outcome.verdict);
     verdict["reproduction"] = {
         {"plan", found.steps}, {"minimal", found.is_minimal}, {"again", found.command}};
     outcome.verdict = verdict.dump(2, ' ', false, json::error_handler_t::replace) + "\n";

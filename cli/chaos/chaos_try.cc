@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "absl/cleanup/cleanup.h"
+#include "base/json_parse.h"
 #include "base/posix/own_binary.h"
 #include "base/posix/posix_file_system.h"
 #include "base/status_macros.h"
@@ -161,7 +162,7 @@ class TryRun {
   std::set<std::string> FindingsSoFar() {
     std::set<std::string> kinds;
     if (!Judge().ok()) return kinds;
-    const nlohmann::json verdict = nlohmann::json::parse(result_.verdict);
+    const nlohmann::json verdict = ParseOwnJson(result_.verdict);
     for (const nlohmann::json& one : verdict["findings"]) kinds.insert(one.value("kind", ""));
     return kinds;
   }
@@ -312,7 +313,7 @@ class TryRun {
           "has given up, and the library's log says why";
     }
     Q_ASSIGN_OR_RETURN(result_.verdict, AskForVerdict(session_.control(), works, failure));
-    const bool has_no_finding = nlohmann::json::parse(result_.verdict)["findings"].empty();
+    const bool has_no_finding = ParseOwnJson(result_.verdict)["findings"].empty();
     if (left_unread_ && has_no_finding) {
       result_.not_judged = "it did not read all inputs; use --results to check that";
     } else if (aim_ && aim_->mishap == chaos::Mishap::kPoison && !options_.has_results() &&

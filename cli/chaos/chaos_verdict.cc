@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "base/json_parse.h"
 #include "base/posix/posix_file_system.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
@@ -48,7 +49,7 @@ void PrintVerdict(const json& verdict, const chaos::Coverage& coverage) {
 
 // A program that always fails has not stopped over a single error.
 void ExplainStopped(const std::string& failure, std::string* verdict) {
-  json parsed = json::parse(*verdict);
+  json parsed = ParseOwnJson(*verdict);
   for (json& finding : parsed["findings"]) {
     if (finding.value("kind", "") == KindName(chaos::Finding::Kind::kStopped)) {
       const std::string skip = chaos::AdviceFor(chaos::Remedy::kSkipInput, "");
@@ -118,7 +119,7 @@ int ReportVerdict(const ChaosOptions& chaos, const ReportOptions& options) {
 
 int ShowVerdict(std::string answer, const std::string& output, const ReportOptions& options) {
   chaos::Accept(options.accepted, &answer);
-  const json verdict = json::parse(answer);
+  const json verdict = ParseOwnJson(answer);
   if (output == "json") {
     Print(answer);
   } else {

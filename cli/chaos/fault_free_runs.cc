@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
+#include "base/json_parse.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "chaos/runner/forked_jobs.h"
@@ -67,7 +68,7 @@ int ReportMismatch(const chaos::TryResult& run) {
   SayOnStderr(run.mismatch);
   EndWithoutVerdict(0, "the results are wrong even without a fault");
   if (run.verdict.empty()) return kExitPartly;
-  const nlohmann::json verdict = nlohmann::json::parse(run.verdict);
+  const nlohmann::json verdict = ParseOwnJson(run.verdict);
   for (const nlohmann::json& finding : verdict["findings"]) {
     if (finding["kind"] == "stopped" && finding["reader"] != "")
       SayOnStderr("  also     " + Printable(finding.value("text", "")));

@@ -11,6 +11,7 @@
 
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/str_format.h"
+#include "base/json_parse.h"
 #include "base/posix/own_binary.h"
 #include "base/posix/posix_file_system.h"
 #include "base/printable.h"
@@ -200,8 +201,7 @@ class PlanRunner {
     if (!early) steps = TimedReports(series_);
     constexpr int kCrashLoop = 3;
     if (work_ != nullptr && !service_.has_results() && service_.verify_command.empty() &&
-        series_.late_crashes() >= kCrashLoop &&
-        nlohmann::json::parse(verdict)["findings"].empty()) {
+        series_.late_crashes() >= kCrashLoop && ParseOwnJson(verdict)["findings"].empty()) {
       outcome.not_judged =
           "the application keeps failing after the last step; --results shows whether it processes "
           "its inputs";

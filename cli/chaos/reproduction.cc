@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "absl/strings/str_format.h"
+#include "base/json_parse.h"
 #include "base/posix/posix_clock.h"
 #include "base/printable.h"
 #include "chaos/shrink.h"
@@ -40,7 +41,7 @@ std::string RunCommandFor(const RunOptions& options, const std::vector<std::stri
 }
 
 bool HasSameFinding(const std::string& verdict, const json& finding) {
-  return std::ranges::any_of(json::parse(verdict)["findings"], [&finding](const json& one) {
+  return std::ranges::any_of(ParseOwnJson(verdict)["findings"], [&finding](const json& one) {
     return one["kind"] == finding["kind"] && one["topic"] == finding["topic"];
   });
 }
@@ -50,7 +51,7 @@ bool HasSameFinding(const std::string& verdict, const json& finding) {
 Reproduction FindReproduction(const RunOptions& options, const std::vector<chaos::PlanStep>& plan,
                               const PlanOutcome& outcome) {
   constexpr int64_t kLeadMs = 1000;  // the last commit before a failure belongs to it
-  const json findings = json::parse(outcome.verdict)["findings"];
+  const json findings = ParseOwnJson(outcome.verdict)["findings"];
   const json& finding =
       *std::ranges::find_if(findings, [](const json& one) { return !one.contains("accepted"); });
   const auto begun = std::ranges::count_if(outcome.steps_ago_ms, [&finding](int64_t ago) {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/check.h"
+#include "base/json_parse.h"
 #include "base/status_macros.h"
 #include "chaos/verdict_json.h"
 #include "cli/chaos/chaos_verdict.h"
@@ -78,7 +79,7 @@ absl::StatusOr<std::optional<size_t>> ResultWait::Outstanding() {
 
 absl::StatusOr<size_t> ResultWait::Pending(bool with_fetched) {
   Q_ASSIGN_OR_RETURN(const std::string text, VerdictOn(control_, work_, ""));
-  const nlohmann::json verdict = nlohmann::json::parse(text);
+  const nlohmann::json verdict = ParseOwnJson(text);
   size_t pending = with_fetched ? verdict.value("records_pending", size_t{0}) : 0;
   for (const nlohmann::json& finding : verdict["findings"]) {
     if (finding["kind"] == "stopped") pending += finding.value("records", size_t{0});

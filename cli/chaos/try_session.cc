@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "base/json_parse.h"
 #include "base/status_macros.h"
 #include "chaos/runner/chaos_events.h"
 #include "chaos/runner/chaos_program.h"
@@ -127,7 +128,7 @@ bool TrySession::IsDrained(Micros quiet) {
   if (QuietFor() < quiet || Now() < next_pending_check_ || Untaken() > 0) return false;
   const absl::StatusOr<std::string> verdict = AskForVerdict(control_, "", "");
   read_error_.Update(verdict.status());
-  const bool is_drained = verdict.ok() && nlohmann::json::parse(*verdict)["records_pending"] == 0;
+  const bool is_drained = verdict.ok() && ParseOwnJson(*verdict)["records_pending"] == 0;
   if (!is_drained) next_pending_check_ = Now() + 2 * kReadAgain;
   return is_drained;
 }

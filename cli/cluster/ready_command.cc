@@ -9,6 +9,7 @@
 #include "absl/strings/str_join.h"
 #include "admin/nodes.h"
 #include "admin/quorum.h"
+#include "base/json_parse.h"
 #include "base/posix/posix_file_system.h"
 #include "base/status_macros.h"
 #include "cli/cluster/cluster_commands.h"
@@ -52,7 +53,7 @@ absl::Status CheckBroker(AdminClient& client, const ServerConfig& config) {
 // The verdict of /readyz, with the reasons of the checks that failed.
 absl::Status VerdictOfReadyz(const HttpMessage& response) {
   if (response.status == 200) return absl::OkStatus();
-  const auto body = nlohmann::json::parse(response.body, nullptr, /*allow_exceptions=*/false);
+  const auto body = ParseJson(response.body);
   std::vector<std::string> reasons;
   for (const auto& check : body.contains("checks") ? body["checks"] : nlohmann::json::array()) {
     if (!check.contains("ok") || check["ok"] != false || !check.contains("reason") ||

@@ -7,6 +7,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "base/json_fields.h"
+#include "base/json_parse.h"
 #include "cli/terminal/partition_csv.h"
 #include "metadata/config/config_text.h"
 
@@ -15,21 +16,13 @@ namespace {
 
 using nlohmann::json;
 
-// Without exceptions, the library reports a position only to a SAX handler.
-struct JsonErrorFinder : nlohmann::detail::json_sax_acceptor<json> {
-  bool parse_error(size_t at, const std::string&, const json::exception&) {
-    position = at;
-    return false;
-  }
-  size_t position = 1;
-};
-
 absl::StatusOr<json> JsonEntries(const std::string& text, const char* key) {
-  json file = json::parse(text, nullptr, /*allow_exceptions=*/false);
-  if (JsonErrorFinder finder; file.is_discarded() && !json::sax_parse(text, &finder)) {
-    const auto line = 1 + std::ranges::count(text.substr(0, finder.position - 1), '\n');
+  json file = ParseJson(text);
+  if (file.is_discarded()) {
+    const size_t position = FindJsonError(text);
+    const auto line = 1 + std::ranges::count(text.substr(0, position - 1), '\n');
     return absl::InvalidArgumentError(
-        absl::StrFormat("line %d (byte %d) is not valid JSON", line, finder.position));
+        absl::StrFormat("line %d (byte %d) is not valid JSON", line, position));
   }
   if (!file.is_object()) return absl::InvalidArgumentError("the file is not one valid JSON object");
   if (file.contains("version") && file["version"] != 1)

@@ -14,6 +14,7 @@
 
 #include "absl/algorithm/container.h"
 #include "absl/strings/str_format.h"
+#include "base/json_parse.h"
 #include "base/status_macros.h"
 #include "cli/metadata/decision_printer.h"
 #include "cli/metadata/log_request.h"
@@ -215,10 +216,9 @@ void LogPrinter::PrintRecord(const MetadataBatch& batch, LogIndex index, const s
               {"term", batch.term.value()},
               {"time_ms", batch.append_time},
               {"batch", batch.first.value()},
-              {"record", json::parse(record, nullptr, false)}};
+              {"record", ParseJson(record)}};
   if (!batch.control) {
-    out["cause"] =
-        batch.cause.empty() ? json() : json::parse(CauseToJson(batch.cause), nullptr, false);
+    out["cause"] = batch.cause.empty() ? json() : ParseJson(CauseToJson(batch.cause));
     out["path"] = named.path.ToString();
     json brokers = json::object();
     for (int32_t id : named.brokers) brokers[std::to_string(id)] = selection_.names().HostOf(id);

@@ -12,6 +12,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "base/json_parse.h"
 #include "base/status_macros.h"
 #include "cli/metadata/blamed_offsets.h"
 #include "cli/metadata/metadata_commands.h"
@@ -332,14 +333,14 @@ void PrintBlameJson(const MetadataPast& past, const StatePath& path,
               {"known_since", KnownSinceJson(past.known_since())},
               {"changes", json::array()}};
   for (const PastDecision& blamed : history) {
-    json one = {{"index", blamed.records.front().value()},
-                {"records", json::array()},
-                {"term", blamed.batch->term.value()},
-                {"time_ms", blamed.batch->append_time},
-                {"cause", blamed.batch->cause.empty()
-                              ? json()
-                              : json::parse(CauseToJson(blamed.batch->cause), nullptr, false)},
-                {"parts", json::array()}};
+    json one = {
+        {"index", blamed.records.front().value()},
+        {"records", json::array()},
+        {"term", blamed.batch->term.value()},
+        {"time_ms", blamed.batch->append_time},
+        {"cause",
+         blamed.batch->cause.empty() ? json() : ParseJson(CauseToJson(blamed.batch->cause))},
+        {"parts", json::array()}};
     for (LogIndex index : blamed.records) one["records"].push_back(index.value());
     for (const PartChange& change : blamed.changes) one["parts"].push_back(ToJson(change));
     out["changes"].push_back(std::move(one));

@@ -18,6 +18,7 @@
 #include "absl/strings/str_split.h"
 #include "base/backoff.h"
 #include "base/json_fields.h"
+#include "base/json_parse.h"
 #include "base/mutex.h"
 #include "base/posix/posix_file_system.h"
 #include "base/status_macros.h"
@@ -74,7 +75,7 @@ class EndpointTokens final : public BearerTokenSource {
     Q_ASSIGN_OR_RETURN(std::string text, CallWithRetries());
     double lifetime_s = 60;  // of an opaque token, unless the issuer states it
     if (is_grant()) {
-      const auto response = nlohmann::json::parse(text, nullptr, /*allow_exceptions=*/false);
+      const auto response = ParseJson(text);
       JsonFields fields(response);
       fields.Read("access_token", &text);
       if (!fields.ok()) return absl::DataLossError(fields.error());

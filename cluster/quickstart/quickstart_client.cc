@@ -8,6 +8,7 @@
 #include "admin/topics.h"
 #include "base/error_reason.h"
 #include "base/json_fields.h"
+#include "base/json_parse.h"
 #include "base/posix/posix_clock.h"
 #include "base/posix/posix_file_system.h"
 #include "base/posix/private_socket.h"
@@ -40,7 +41,7 @@ absl::StatusOr<QuickstartNodes> CallSupervisor(const QuickstartRecord& quickstar
     return absl::DeadlineExceededError("the quickstart does not respond; is it suspended?");
   }
   if (!text.ok()) return text.status();
-  const nlohmann::json response = nlohmann::json::parse(*text, nullptr, /*allow_exceptions=*/false);
+  const nlohmann::json response = ParseJson(*text);
   JsonFields fields(response);
   if (response.contains("error")) {
     int code = static_cast<int>(absl::StatusCode::kInternal);

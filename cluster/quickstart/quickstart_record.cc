@@ -5,6 +5,7 @@
 
 #include "absl/status/statusor.h"
 #include "base/json_fields.h"
+#include "base/json_parse.h"
 #include "cluster/runtime_directory.h"
 
 namespace quorate {
@@ -25,8 +26,7 @@ std::vector<QuickstartRecord> ReadQuickstartRecords(FileSystem& files) {
     if (!name.ends_with(".record")) continue;
     QuickstartRecord record;
     record.path = *directory + "/" + name.substr(0, name.rfind('.'));
-    const nlohmann::json parsed = nlohmann::json::parse(
-        files.ReadFile(record.record_path()).value_or(""), nullptr, /*allow_exceptions=*/false);
+    const nlohmann::json parsed = ParseJson(files.ReadFile(record.record_path()).value_or(""));
     JsonFields fields(parsed);
     fields.Read("cluster_id", &record.cluster_id);
     fields.Read("servers", &record.servers);

@@ -9,6 +9,7 @@
 #include "absl/strings/str_format.h"
 #include "base/error_reason.h"
 #include "base/json_fields.h"
+#include "base/json_parse.h"
 #include "base/status_macros.h"
 #include "cluster/runtime_directory.h"
 
@@ -80,7 +81,7 @@ void QuickstartSupervisor::Serve() {
 }
 
 std::string QuickstartSupervisor::HandleRequest(const std::string& text) {
-  const nlohmann::json request = nlohmann::json::parse(text, nullptr, /*allow_exceptions=*/false);
+  const nlohmann::json request = ParseJson(text);
   nlohmann::json response = NodesAsJson(cluster_);
   const bool is_question = request.is_object() && request.empty();
   if (const absl::Status status =

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <nlohmann/json.hpp>
 
 #include "absl/strings/str_format.h"
+#include "base/json_parse.h"
 #include "base/printable.h"
 
 namespace quorate {
@@ -128,7 +128,7 @@ Html ValueText(std::string_view value, ValueForm form, size_t room, bool* cut) {
            : LooksLikeJson(value) ? ValueForm::kJson
                                   : ValueForm::kText;
   }
-  if (form == ValueForm::kJson && nlohmann::json::accept(value)) {
+  if (form == ValueForm::kJson && FindJsonError(value) == 0) {
     return Fitting(Indented(value, room + 1), room, cut);
   }
   if (form != ValueForm::kHex) return Fitting(value, room, cut);

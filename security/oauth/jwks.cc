@@ -14,6 +14,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_format.h"
 #include "base/json_fields.h"
+#include "base/json_parse.h"
 #include "base/shared_library.h"
 #include "base/status_macros.h"
 #include "security/keys/openssl_call.h"
@@ -159,7 +160,7 @@ absl::Status LoadCjose() { return LoadLibrary<Cjose>().status(); }
 
 absl::StatusOr<std::shared_ptr<const KeySet>> ParseJwks(const std::string& text) {
   Q_ASSIGN_OR_RETURN(const Cjose* const cjose, LoadLibrary<Cjose>());
-  const auto document = nlohmann::json::parse(text, nullptr, /*allow_exceptions=*/false);
+  const auto document = ParseJson(text);
   if (!document.contains("keys") || !document["keys"].is_array())
     return absl::InvalidArgumentError("the document is not a JSON Web Key Set");
   std::vector<WebKey> keys;

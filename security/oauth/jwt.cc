@@ -12,6 +12,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_format.h"
 #include "base/json_fields.h"
+#include "base/json_parse.h"
 #include "base/status_macros.h"
 
 namespace quorate {
@@ -40,7 +41,7 @@ absl::StatusOr<SignedJwt> ParseSignedJwt(std::string_view token) {
   auto parts = DecodeJwt(token);
   if (!parts) return absl::UnauthenticatedError("the token is not a JWT");
   SignedJwt jwt{token, "", "", std::move((*parts)[1]), std::move((*parts)[2])};
-  const json header = json::parse((*parts)[0], nullptr, /*allow_exceptions=*/false);
+  const json header = ParseJson((*parts)[0]);
   JsonFields fields(header);
   fields.Read("alg", &jwt.algorithm);
   fields.ReadOptional("kid", &jwt.key_id);
@@ -75,7 +76,7 @@ absl::StatusOr<JwtIdentity> ValidateJwt(std::string_view token, const KeySet& ke
                                         const JwtRules& rules, WallMillis now) {
   Q_ASSIGN_OR_RETURN(const SignedJwt jwt, ParseSignedJwt(token));
   Q_RETURN_IF_ERROR(keys.Verify(jwt));
-  const json claims = json::parse(jwt.claims, nullptr, /*allow_exceptions=*/false);
+  const json claims = ParseJson(jwt.claims);
   std::string subject;
   std::string issuer;
   double expiry = 0;
@@ -108,7 +109,7 @@ absl::StatusOr<JwtIdentity> ValidateJwt(std::string_view token, const KeySet& ke
 std::optional<WallMillis> UnverifiedExpiryOf(std::string_view token) {
   const auto parts = DecodeJwt(token);
   if (!parts) return std::nullopt;
-  const json claims = json::parse((*parts)[1], nullptr, /*allow_exceptions=*/false);
+  const json claims = ParseJson((*parts)[1]);
   double expiry = 0;
   JsonFields fields(claims);
   fields.Read("exp", &expiry);

@@ -17,6 +17,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
 #include "base/check.h"
+#include "base/json_parse.h"
 #include "base/status_macros.h"
 #include "registry/formats/protobuf/name_clashes.h"
 #include "registry/formats/protobuf/well_known_types.h"
@@ -339,7 +340,7 @@ class RecordEncoder {
 }  // namespace
 
 absl::StatusOr<std::string> EncodeRecord(const pb::Descriptor& type, std::string_view json) {
-  const Json value = Json::parse(json, nullptr, /*allow_exceptions=*/false);
+  const Json value = ParseJson(json);
   if (value.is_discarded()) return absl::InvalidArgumentError("the record is not valid JSON");
   std::string bytes;
   Q_RETURN_IF_ERROR(RecordEncoder().WriteMessage(type, nullptr, value, &bytes));
