@@ -38,7 +38,7 @@ def read_table() -> dict[str, list[str]]:
     return {prefix: words.split() for prefix, words in rows}
 
 
-def test_files_of(word: str) -> list[str]:
+def pytest_files_of(word: str) -> list[str]:
     return [str(path.relative_to(TESTS)) for path in TESTS.glob(f"{word}_tests.py")]
 
 
@@ -63,12 +63,12 @@ def affected_by(paths: list[str]) -> Affected:
         if path.endswith(".md"):
             found.suites.add("docs")
         elif path.endswith("_tests.py") and path.startswith("tests/") and "/unit/" not in path:
-            found.test_files.update(test_files_of(path[len("tests/"):-len("_tests.py")]))
+            found.test_files.update(pytest_files_of(path[len("tests/"):-len("_tests.py")]))
         elif words := [word for prefix in table if path.startswith(prefix)
                        for word in table[prefix]]:
             found.suites.update(word for word in words if "/" not in word)
             found.test_files.update(file for word in words if "/" in word
-                                    for file in test_files_of(word))
+                                    for file in pytest_files_of(word))
         else:
             found.unknown.append(path)
     return found

@@ -17,7 +17,7 @@ class Table(unittest.TestCase):
         for prefix, words in affected.read_table().items():
             self.assertTrue(list(ROOT.glob(prefix + "*")), prefix)
             for word in words:
-                self.assertTrue(affected.test_files_of(word) if "/" in word else word in suites,
+                self.assertTrue(affected.pytest_files_of(word) if "/" in word else word in suites,
                                 f"{prefix}: {word}")
 
     def test_every_layer_has_a_row(self):
