@@ -383,6 +383,7 @@ void ReplicaFetcher::Delay(const TopicPartition& id, Entry* entry) {
 }
 
 Micros ReplicaFetcher::PauseAfter(int64_t failures) {
+  if (BUGGIFY("fetcher.retry_at_once", 0.3)) return Micros(1);
   return env_->backoff.JitteredAfter(failures, *env_->random);
 }
 
