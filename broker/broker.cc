@@ -200,6 +200,10 @@ absl::Status Broker::Start() {
 void Broker::OnImage(const ImagePtr& image, const std::shared_ptr<const MetadataDelta>& delta) {
   env_.loop->Post(guard_.Wrap([this, image, delta] {
     replicas_->NoteDeletions(*image, *delta);
+    const BrokerImage* const self = image->FindBroker(config_.node_id);
+    if (self != nullptr &&
+        (lifecycle_ == nullptr || self->incarnation != lifecycle_->incarnation()))
+      replicas_->NoteEarlierProcess(*self);
     backlog_.Add(image, delta);
     ApplyNextImage();
   }));

@@ -51,8 +51,11 @@ void Broker::OnDirectoryFailed(const std::string& directory, const absl::Status&
   const std::vector<std::string>& all = options_.replicas.log_directories;
   const auto index =
       static_cast<size_t>(std::find(all.begin(), all.end(), directory) - all.begin());
+  const bool is_needed =
+      directory == env_.metadata_directory || replicas_->failed_directories() == all.size();
+  // A disk that is merely full still serves the metadata, from its reserve.
   if (lifecycle_ == nullptr || index >= config_.log_directory_ids.size() ||
-      directory == env_.metadata_directory || replicas_->failed_directories() == all.size() ||
+      (is_needed && !replicas_->AwaitsReplay(directory)) ||
       FeatureLevel(*images_.image(), kMetadataLevelFeature, 0) < kMovesLevel) {
     return env_.on_directory_failed(directory, why);
   }

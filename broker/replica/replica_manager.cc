@@ -257,6 +257,11 @@ void ReplicaManager::FinishApplying(Applying& applying) {
     mover_.Resume();
     for (const std::string& path : options_.hanging_directories)
       OnDirectoryFailed(path, absl::UnavailableError("a write has not returned since the start"));
+    for (const auto& directory : logs_.directories()) {
+      if (!directory->awaits_replay()) continue;
+      OnDirectoryFailed(directory->path(), directory->replay_failure());
+      returns_.Begin(directory.get());
+    }
     LOG(INFO) << "this broker has " << partitions_.all().size() << " partitions";
   }
   if (applying.tells_places) {

@@ -207,6 +207,14 @@ class ReplicaManager final : public ReplicaApi, private PartitionEvents {
   bool HasFailed(const std::string& directory) const {
     return logs_.directories().HasFailed(directory);
   }
+  // Whether it has failed only until there is space to replay its write-ahead log.
+  bool AwaitsReplay(const std::string& directory) const {
+    return logs_.directories().ByPath(directory)->awaits_replay();
+  }
+  // Call it with the registrations of this broker's earlier processes, before the first ApplyImage.
+  void NoteEarlierProcess(const BrokerImage& earlier) {
+    shared_->follows_shutdown = earlier.in_controlled_shutdown;
+  }
   // An operation on this log directory has not returned for too long: it fails.
   void OnDirectoryHangs(const std::string& directory, const absl::Status& why);
   // Its operations have ended: it returns, unless it has reported an error.

@@ -59,7 +59,7 @@ constexpr RemedyPhrase kRemedyPhrases[] = {
      "check the disk of {ids:#broker}, which resumes when its I/O completes"},
     {Remedy::kRepairDirectory,
      "the log of broker {ids} names the directory: repair its disk, or remove it from log.dirs; "
-     "then restart that broker, unless the disk has only hung"},
+     "then restart that broker, unless the disk has only hung or is only full"},
     {Remedy::kRestoreDirectory,
      "name the directory that holds it in log.dirs of {ids:#broker} again, and restart that "
      "broker"},

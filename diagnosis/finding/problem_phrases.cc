@@ -44,7 +44,7 @@ constexpr ProblemPhrase kProblemPhrases[] = {
      "it",
      "",
      "the log of broker {broker} names the directory: repair its disk, or remove it from log.dirs; "
-     "then restart that broker, unless the disk has only hung"},
+     "then restart that broker, unless the disk has only hung or is only full"},
     {Problem::kDiskFull, "disk-full", kNext,
      "The disk of {path} on broker {broker} has {free_percent}% left, {free_bytes:size}",
      "[topic {largest_topic} takes {largest_bytes:size}][; {bytes_per_day:size} are written each "

@@ -9,6 +9,7 @@
 #include "broker/replica/wal/write_ahead_log.h"
 #include "sim/recovery/stored_records.h"
 #include "sim/scenarios/directed.h"
+#include "storage/log_files.h"
 #include "storage/wal/wal_format.h"
 
 namespace quorate::sim {
@@ -85,12 +86,36 @@ void G28c(Stage& stage) {
   stage.WaitForAllInSync();
 }
 
+// All nodes lose power, and one then has no space for the records in its WAL. It stays a voter, and
+// its replicas return without a restart once there is space.
+void G28d(Stage& stage) {
+  SimNode& full = stage.node(1);
+  stage.RunFor(seconds(3));
+  for (int id = 1; id <= 3; ++id) stage.node(id).Crash(End::kMachine);
+  full.disk().before_change = [](DiskChange change, const std::string& path) {
+    const bool fails = change == DiskChange::kWrite && IsTopicSegment(path);
+    return fails ? absl::ResourceExhaustedError(path + ": no space") : absl::OkStatus();
+  };
+  for (int id = 1; id <= 2; ++id) stage.node(id).Start();
+  stage.Wait("the quorum has a leader", [&] { return stage.ActiveController() != nullptr; });
+  stage.node(3).Start();
+  const uint64_t acked = stage.Acked();
+  stage.Wait("the others go on", [&] { return stage.Acked() > acked; });
+  stage.RunFor(seconds(40));  // longer than a node bears a failure that no controller knows
+  stage.Expect(full.HasFailedDirectory() && !stage.InIsr(full), "the full node waits");
+  full.disk().before_change = nullptr;
+  stage.Wait("it replays its WAL", [&] { return full.started() && !full.HasFailedDirectory(); });
+  stage.WaitForAllInSync();
+}
+
 }  // namespace
 
 std::vector<DirectedScenario> WalScenarios() {
   return {
       {"G28b", "the fsyncs of a checkpoint fail, and then the power", G28b, SmallAppendsOnTwoDisks},
       {"G28c", "both in-sync replicas lose power, and the WAL of one is corrupt", G28c,
+       SmallAppendsToManyLogs},
+      {"G28d", "after a power loss, a disk has no space for the replay", G28d,
        SmallAppendsToManyLogs},
   };
 }

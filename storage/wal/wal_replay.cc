@@ -371,6 +371,7 @@ absl::StatusOr<std::vector<std::string>> ReplayKeptWals(FileSystem& files,
 }
 
 absl::Status EmptyWal(FileSystem& files, const std::string& directory) {
+  Q_RETURN_IF_ERROR(ReplayKeptWals(files, directory, nullptr).status());
   if (!HasWal(files, directory)) return absl::OkStatus();
   Q_ASSIGN_OR_RETURN(const WalReplay replay, ReplayWal(files, directory));
   if (!replay.fault.empty()) return absl::DataLossError(replay.fault);

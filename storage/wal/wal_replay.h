@@ -65,7 +65,8 @@ absl::StatusOr<std::vector<std::string>> ReplayKeptWals(FileSystem& files,
                                                         const std::string& directory,
                                                         const MovedLogFinder& find_moved);
 
-// Replays and removes the WAL, if there is one, where no disk fault can be reported.
+// Replays the kept WALs, and replays and removes the current one, where no disk fault can be
+// reported.
 // ERRORS: also kDataLoss for such a fault, and kFailedPrecondition if a log is missing, which may
 // be in another directory. The WAL then stays for the broker's next start.
 absl::Status EmptyWal(FileSystem& files, const std::string& directory);

@@ -166,6 +166,38 @@ def test_a_replay_finds_moved_partitions_and_they_wait_for_its_disk(fixture):
     disks.check_nothing_is_lost()
 
 
+def test_partitions_that_left_their_wal_behind_are_offline_even_if_all_disks_are_new(fixture):
+    disks = TwoDisks(fixture)
+    new = disks.node.data_dir / "new"
+    disks.use(new)
+    disks.node.format()
+    shutil.rmtree(new / "__cluster_metadata-0")
+    for old in (disks.first, disks.second):
+        disks.move("*-[0-9]*", old, new)
+    for _ in range(2):
+        disks.check_some_are_offline()
+    disks.use(new, disks.first, disks.second)
+    disks.check_nothing_is_lost()
+
+
+@pytest.mark.parametrize("full", ["first", pytest.param("second", marks=pytest.mark.slow)])
+def test_a_replay_without_space_waits_for_it_in_a_running_node(fixture, full):
+    """The first disk also has the metadata."""
+    disks = TwoDisks(fixture)
+    directory = getattr(disks, full)
+    switch = directory.with_suffix(".full")
+    switch.touch()
+    disks.node.start(env=fixture.preloaded("failing_disk") | {"QUORATE_FAILING": str(directory)})
+    eventually(lambda: check("is only full" in (text := why(disks.node)), text),
+               "why does not name the directory")
+    assert "No space left" in disks.node.log()
+    create(disks.node, "other")
+    produce_lines(disks.node, "other", ["on the healthy disk"])
+    switch.unlink()
+    eventually(lambda: "is back in use" in disks.node.log(), "the directory does not return")
+    disks.load.check_exactly_once()
+
+
 @pytest.mark.parametrize("what", ["partitions", "wal"])
 def test_files_that_were_away_at_a_start_can_be_put_back(fixture, what):
     disks = TwoDisks(fixture)

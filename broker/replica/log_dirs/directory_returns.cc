@@ -13,6 +13,8 @@ namespace {
 
 // Jobs, writes and metadata each end a wait, and none of them knows of this rare one.
 constexpr Micros kReturnPause = Millis(100);
+// An attempt that runs out of space may have read a whole write-ahead log.
+constexpr Micros kFailedReturnPause = Millis(2000);
 
 bool IsUsingItsDisk(const Partition& partition) {
   return partition.seat().job() != LogSeat::Job::kNone || partition.seat().is_writing();
@@ -54,8 +56,8 @@ void DirectoryReturns::NoteDeparture(const std::shared_ptr<Partition>& partition
     departed_.push_back(partition);
 }
 
-void DirectoryReturns::AdvanceLater(const std::weak_ptr<Attempt>& weak) {
-  env_.shared->loop->RunAfter(kReturnPause, [this, weak] {
+void DirectoryReturns::AdvanceLater(const std::weak_ptr<Attempt>& weak, Micros pause) {
+  env_.shared->loop->RunAfter(pause, [this, weak] {
     if (!weak.expired()) Advance(weak, nullptr);
   });
 }
@@ -106,7 +108,7 @@ void DirectoryReturns::Advance(const std::weak_ptr<Attempt>& weak,
   LogDirectory* const directory = attempt->directory;
   const auto replicas = IdleReplicasIn(*directory);
   if (!directory->may_return()) return Cancel(directory);
-  if (!replicas) return AdvanceLater(weak);
+  if (!replicas) return AdvanceLater(weak, kReturnPause);
   if (entries != nullptr) {
     Cancel(directory);
     env_.shared->logs->TakeBack(directory, *entries);
@@ -123,7 +125,8 @@ void DirectoryReturns::Advance(const std::weak_ptr<Attempt>& weak,
       },
       [this, weak, directory](Entries found) {
         if (IsDiskError(found.status())) directory->Fail(found.status());
-        if (!found.ok()) return AdvanceLater(weak);
+        if (!found.ok())
+          return AdvanceLater(weak, directory->awaits_replay() ? kFailedReturnPause : kReturnPause);
         // This job counts until it has returned.
         env_.shared->loop->Post([this, weak, listed = *std::move(found)] {
           if (!weak.expired()) Advance(weak, &listed);

@@ -7,6 +7,7 @@
 //   the disk responds --> its jobs have ended, and its replicas are in no ISR --> its logs are
 //   flushed and closed --> its entries are read --> new replicas recover the logs
 //
+// A directory that had no space to replay its write-ahead log at the start returns in the same way.
 // An I/O error at any point leaves the directory offline until a restart.
 //
 // Thread-compatible: owned by the data loop.
@@ -57,7 +58,7 @@ class DirectoryReturns {
 
   // `entries`: those of the directory, if they were read just now.
   void Advance(const std::weak_ptr<Attempt>& weak, const std::vector<std::string>* entries);
-  void AdvanceLater(const std::weak_ptr<Attempt>& weak);
+  void AdvanceLater(const std::weak_ptr<Attempt>& weak, Micros pause);
   // The replicas in `directory`; nullopt while it is too early to replace them.
   std::optional<std::vector<std::shared_ptr<Partition>>> IdleReplicasIn(
       const LogDirectory& directory);

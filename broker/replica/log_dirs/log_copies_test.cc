@@ -231,16 +231,17 @@ TEST_F(LogCopiesTest, ALogThatWasMovedOffAnAbsentDirectoryIsUsed) {
   MakeCopy('b', {{1, 3}});
   ASSERT_TRUE(files_.Rename("/b/t-0", "/a/t-0").ok());
   Begin("a");
-  EXPECT_EQ(manager_->opener().DirectoryToOpen(name_, IdOf('b'), /*only_replica=*/false),
+  EXPECT_EQ(manager_->opener().DirectoryToOpen(name_, IdOf('b'), MovedLogRule::kUnlessCrashed),
             IdOf('a'));
-  EXPECT_EQ(
-      manager_->opener().DirectoryToOpen({"t", PartitionIndex(0), Uuid({2})}, IdOf('b'), true),
-      IdOf('b'))
+  EXPECT_EQ(manager_->opener().DirectoryToOpen({"t", PartitionIndex(0), Uuid({2})}, IdOf('b'),
+                                               MovedLogRule::kTrusted),
+            IdOf('b'))
       << "another topic";
   Begin("a");  // after a crash
-  EXPECT_EQ(manager_->opener().DirectoryToOpen(name_, IdOf('b'), /*only_replica=*/false),
+  EXPECT_EQ(manager_->opener().DirectoryToOpen(name_, IdOf('b'), MovedLogRule::kUnlessCrashed),
             IdOf('b'));
-  EXPECT_EQ(manager_->opener().DirectoryToOpen(name_, IdOf('b'), /*only_replica=*/true), IdOf('a'));
+  EXPECT_EQ(manager_->opener().DirectoryToOpen(name_, IdOf('b'), MovedLogRule::kTrusted),
+            IdOf('a'));
 }
 
 TEST_F(LogCopiesTest, AnIncompleteLogIsNotOpenedInTheDirectoryToWhichItWasMoved) {
@@ -255,7 +256,8 @@ TEST_F(LogCopiesTest, AnIncompleteLogIsNotOpenedInTheDirectoryToWhichItWasMoved)
 TEST_F(LogCopiesTest, AnOutdatedCopyDoesNotCountAsMoved) {
   MakeCopy('a', {{1, 3}});
   Begin("a");
-  EXPECT_EQ(manager_->opener().DirectoryToOpen(name_, IdOf('b'), /*only_replica=*/true), IdOf('b'));
+  EXPECT_EQ(manager_->opener().DirectoryToOpen(name_, IdOf('b'), MovedLogRule::kTrusted),
+            IdOf('b'));
 }
 
 // The topic is deleted while its log of three records is in "/a".
@@ -274,7 +276,7 @@ class KeptCopiesTest : public LogCopiesTest {
 TEST_F(KeptCopiesTest, OneThatWasMovedOffAnAbsentDirectoryIsUsed) {
   ASSERT_TRUE(files_.Rename("/a" + kept_, "/b" + kept_).ok());
   Begin("b");
-  EXPECT_EQ(manager_->opener().DirectoryToOpen(name_, IdOf('a'), /*only_replica=*/false),
+  EXPECT_EQ(manager_->opener().DirectoryToOpen(name_, IdOf('a'), MovedLogRule::kUnlessCrashed),
             IdOf('b'));
   EXPECT_EQ(Open(IdOf('b'))->log->end_offset(), Offset(3));
 }
@@ -282,7 +284,8 @@ TEST_F(KeptCopiesTest, OneThatWasMovedOffAnAbsentDirectoryIsUsed) {
 TEST_F(KeptCopiesTest, AnOutdatedOneDoesNotStandInForAnAbsentDirectory) {
   MakeCopy('b', {{2, 9}});
   Begin("a");
-  EXPECT_EQ(manager_->opener().DirectoryToOpen(name_, IdOf('b'), /*only_replica=*/true), IdOf('b'));
+  EXPECT_EQ(manager_->opener().DirectoryToOpen(name_, IdOf('b'), MovedLogRule::kTrusted),
+            IdOf('b'));
 }
 
 TEST_F(KeptCopiesTest, AnOutdatedOneIsQuarantinedAndDoesNotReturn) {

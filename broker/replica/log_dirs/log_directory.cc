@@ -142,7 +142,19 @@ void LogDirectory::Return() {
   health_ = Health::kWell;
   is_unrecovered_ = false;
   is_clean_ = false;
-  LOG(WARNING) << "log directory " << path_ << " responds again, and is back in use";
+  const bool was_replayed = !std::exchange(replay_failure_, absl::OkStatus()).ok();
+  LOG(WARNING) << "log directory " << path_
+               << (was_replayed ? " has replayed its write-ahead log" : " responds again")
+               << ", and is back in use";
+}
+
+void LogDirectory::FailReplay(const absl::Status& why) {
+  QCHECK(!why.ok());
+  replay_failure_ = why;
+  if (!absl::IsResourceExhausted(why)) return Fail(why);
+  HangFromStart();
+  LOG(ERROR) << why.message() << ". The partitions in " << path_
+             << " are offline until another attempt succeeds, which needs no restart";
 }
 
 void LogDirectory::Fail(const absl::Status& why) {

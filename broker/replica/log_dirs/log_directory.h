@@ -84,6 +84,12 @@ class LogDirectory {
     health_ = Health::kHanging;
     is_unrecovered_ = true;
   }
+  // The start could not replay the write-ahead log. If space or file descriptors were short, the
+  // directory counts as hanging from the start, and may return. Otherwise it fails.
+  void FailReplay(const absl::Status& why);
+  // OK unless FailReplay was called, and the directory has not returned.
+  const absl::Status& replay_failure() const { return replay_failure_; }
+  bool awaits_replay() const { return may_return() && !replay_failure_.ok(); }
   // Whether it may still have the write-ahead log of an earlier process.
   bool is_unrecovered() const { return is_unrecovered_; }
   // True if it has only hung, and has never reported an error.
@@ -158,6 +164,7 @@ class LogDirectory {
   bool is_closing_ = false;
   bool has_error_ = false;
   bool is_unrecovered_ = false;
+  absl::Status replay_failure_;
   CheckpointedOffsets offsets_;
   bool is_writing_ = false;
   bool is_stale_ = false;     // the last write failed

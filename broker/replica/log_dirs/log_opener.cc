@@ -135,6 +135,12 @@ void LogOpener::Start(Request request) {
   LogDirectory* const directory = record->directory;
   // A log that an operator has moved is checked against the positions that it had before.
   if (stated != nullptr && stated != directory && record->moved_in_as == name.topic_id) {
+    // The write-ahead log that it left behind may have its newest records.
+    if (!stated->replay_failure().ok()) {
+      return Refuse(std::move(request),
+                    absl::UnavailableError(directory_name + ": " +
+                                           std::string(stated->replay_failure().message())));
+    }
     directory->offsets().Adopt(name, stated->offsets());
   }
   // A log counts as found at the start only the first time.
@@ -304,7 +310,7 @@ void LogOpener::TakeBackPositions(const LogName& name, LogDirectory* directory,
       });
 }
 
-Uuid LogOpener::DirectoryToOpen(const LogName& name, const Uuid& stated, bool only_replica) {
+Uuid LogOpener::DirectoryToOpen(const LogName& name, const Uuid& stated, MovedLogRule rule) {
   if (places_.directories.IsThere(stated)) return stated;
   for (const CatalogueRecord& kept :
        places_.catalogue.Parked(CatalogueRecord::State::kRestorable, name.id())) {
@@ -318,10 +324,14 @@ Uuid LogOpener::DirectoryToOpen(const LogName& name, const Uuid& stated, bool on
            one.offsets().high_watermarks.empty();
   };
   bool has_crashed = false;
-  for (const auto& other : places_.directories)
+  bool was_shut_down = false;
+  for (const auto& other : places_.directories) {
     has_crashed = has_crashed || (!other->is_clean() && !is_new(*other));
+    was_shut_down = was_shut_down || other->is_clean();
+  }
+  if (rule == MovedLogRule::kNeedsCleanMark && !was_shut_down) has_crashed = true;
   const bool is_certain =
-      directory.is_clean() || (is_new(directory) && !has_crashed) || only_replica;
+      directory.is_clean() || (is_new(directory) && !has_crashed) || rule == MovedLogRule::kTrusted;
   if (!is_certain || record->moved_in_as != name.topic_id) return stated;
   LOG(WARNING) << name.DirectoryName() << " was moved to " << directory.path()
                << " from a log directory that is absent, and is used there";

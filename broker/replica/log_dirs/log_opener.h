@@ -24,6 +24,13 @@
 
 namespace quorate {
 
+// When a log that an operator has moved from an absent directory stands for its replica.
+enum class MovedLogRule {
+  kTrusted,         // always
+  kUnlessCrashed,   // unless a log directory shows that the last process crashed
+  kNeedsCleanMark,  // only if, besides, one shows that it was shut down cleanly
+};
+
 // The openings of logs.
 class LogOpener {
  public:
@@ -51,8 +58,8 @@ class LogOpener {
             bool is_only_replica = false);
   // The directory to pass to Open: `stated`, unless that is absent and an operator has moved the
   // log from there. A kept log names the directory that it came from. Of other logs a crash can
-  // leave an outdated copy that looks the same, so after one only that of an `only_replica` counts.
-  Uuid DirectoryToOpen(const LogName& name, const Uuid& stated, bool only_replica);
+  // leave an outdated or incomplete copy that looks the same, and `rule` says whether that counts.
+  Uuid DirectoryToOpen(const LogName& name, const Uuid& stated, MovedLogRule rule);
   // Call it before Open for a replica that, by the metadata, may have every acknowledged record. If
   // its log is missing, but a log with this topic id was set aside, that log is restored: a rescue
   // that had forgotten it was corrected, and earlier versions set logs aside by mistake when they

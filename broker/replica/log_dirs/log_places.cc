@@ -101,9 +101,9 @@ absl::StatusOr<BrokerEpoch> LogPlaces::Load() {
     if (!directory->hangs()) {
       auto recovered = RecoverWal(env, directory->path(), responsive);
       const absl::Status status = recovered.status();
-      if (absl::IsResourceExhausted(status) || (!status.ok() && directories.size() == 1))
+      if (!status.ok() && !absl::IsResourceExhausted(status) && directories.size() == 1)
         return status;
-      if (!status.ok()) directory->Fail(status);
+      if (!status.ok()) directory->FailReplay(status);
       if (status.ok()) flushed = *std::move(recovered);
     }
     Q_ASSIGN_OR_RETURN(const std::vector<std::string> entries,

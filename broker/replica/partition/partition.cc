@@ -24,6 +24,14 @@ using kafka::KafkaStatus;
 
 namespace {
 
+// After a crash, the newest records of a moved log may be in the WAL of the absent directory, and
+// only the metadata shows the crash if all directories are new.
+MovedLogRule MovedLogRuleFor(const PartitionState& state, const PartitionEnv& env) {
+  if (state.replication_factor() > 1) return MovedLogRule::kUnlessCrashed;
+  if (!env.may_use_wal) return MovedLogRule::kTrusted;
+  return env.follows_shutdown ? MovedLogRule::kUnlessCrashed : MovedLogRule::kNeedsCleanMark;
+}
+
 // A log with holes from an offline repair neither leads nor joins the ISR while another replica can
 // replace it. A follower that has fetched already cannot leave, and gives way once it is elected.
 bool MustReplaceRepairedLog(const Log& log, const PartitionState& state, const PartitionEnv& env,
@@ -90,10 +98,8 @@ void Partition::StartOpen() {
   } else if (FirstCompleteEpoch(state_) == LeaderEpoch(0)) {
     env_->logs->opener().LeaveInQuarantine(name_);
   }
-  // After a crash, the newest records of a moved log may be in the WAL of the absent directory.
-  const bool trusts_moved_log = state_.replication_factor() == 1 && !env_->may_use_wal;
   seat_.Open(
-      env_->logs->opener().DirectoryToOpen(name_, stated, trusts_moved_log),
+      env_->logs->opener().DirectoryToOpen(name_, stated, MovedLogRuleFor(state_, *env_)),
       [this](const absl::StatusOr<Offset>& opened) { OnOpened(opened); },
       /*is_only_replica=*/state_.replicas.size() == 1);
 }

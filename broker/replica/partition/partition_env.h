@@ -50,6 +50,7 @@ struct PartitionEnv {
   bool candidates_known = false;    // the metadata has kCandidatesLevel
   bool may_use_wal = false;         // the metadata has kWalLevel
   bool predicts_handovers = false;  // the active controller announces none
+  bool follows_shutdown = false;    // the broker's last process began a controlled shutdown
   std::function<BrokerView(NodeId)> brokers;
   // See ReplicaManagerEnv.
   std::function<bool()> holds_lease;

@@ -98,7 +98,7 @@ absl::StatusOr<CheckpointedOffsets::Offsets> RecoverWal(const LogDirsEnv& env,
   const absl::StatusOr<WalReplay> replay = ReplayAndRetire(env, directory, find_moved);
   if (!replay.ok()) {
     return Reworded(replay.status(), "the write-ahead log in " + directory +
-                                         " cannot be replayed, and is kept for the next start: " +
+                                         " cannot be replayed, and is kept: " +
                                          std::string(replay.status().message()));
   }
   missing.insert(missing.end(), replay->missing.begin(), replay->missing.end());

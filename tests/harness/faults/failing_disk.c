@@ -1,5 +1,6 @@
 // Preloaded into a server: writes and syncs below the directory that QUORATE_FAILING names end with
-// EIO as long as a file of that name and the ending ".broken" is there.
+// EIO as long as a file of that name and the ending ".broken" is there. With the ending ".full",
+// writes to the segments of topics end with ENOSPC.
 #define _GNU_SOURCE
 #include <errno.h>
 #include <limits.h>
@@ -10,16 +11,29 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
-static int Fails(int descriptor) {
+// Whether the file is in the directory, and that is in `state`. `path` gets the file's path.
+static int IsIn(const char* state, int descriptor, char path[PATH_MAX]) {
   const char* const directory = getenv("QUORATE_FAILING");
   char name[PATH_MAX];
-  char path[PATH_MAX] = "";
-  snprintf(name, sizeof name, "%s.broken", directory);
+  snprintf(name, sizeof name, "%s.%s", directory, state);
   if (access(name, F_OK) != 0) return 0;
   snprintf(name, sizeof name, "/proc/self/fd/%d", descriptor);
-  if (readlink(name, path, sizeof path - 1) < 0) return 0;
-  errno = EIO;
+  if (readlink(name, path, PATH_MAX - 1) < 0) return 0;
   return strncmp(path, directory, strlen(directory)) == 0;
+}
+
+static int Fails(int descriptor) {
+  char path[PATH_MAX] = "";
+  if (!IsIn("broken", descriptor, path)) return 0;
+  errno = EIO;
+  return 1;
+}
+
+static int IsFull(int descriptor) {
+  char path[PATH_MAX] = "";
+  if (!IsIn("full", descriptor, path) || strstr(path, "/__cluster_metadata-0/") != NULL) return 0;
+  errno = ENOSPC;
+  return strcmp(path + strlen(path) - strlen(".log"), ".log") == 0;
 }
 
 int fdatasync(int descriptor) {
@@ -29,6 +43,7 @@ int fdatasync(int descriptor) {
 int fsync(int descriptor) { return Fails(descriptor) ? -1 : (int)syscall(SYS_fsync, descriptor); }
 
 ssize_t pwritev(int descriptor, const struct iovec* parts, int count, off_t offset) {
+  if (IsFull(descriptor)) return -1;
   return Fails(descriptor) ? -1 : syscall(SYS_pwritev, descriptor, parts, count, offset, 0);
 }
 
