@@ -26,6 +26,7 @@ absl::StatusOr<WallMillis> DeleteTopics(BrokerChannel& broker,
   if (topics.empty()) return 0;
   kafka::DeleteTopicsRequest request;
   for (const std::string& topic : topics) request.topics.emplace_back().name = topic;
+  request.topic_names = topics;  // before version 6
   request.now = permanently;
   request.tell_kept = true;
   Q_ASSIGN_OR_RETURN(const auto response, broker.Send(request));

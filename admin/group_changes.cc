@@ -80,7 +80,15 @@ absl::StatusOr<kafka::FindCoordinatorResponse::Coordinator> FindCoordinator(Brok
   kafka::FindCoordinatorRequest request;
   request.key_type = type;
   request.coordinator_keys = {key};
-  Q_ASSIGN_OR_RETURN(const auto response, broker.Send(request));
+  request.key = key;  // before version 4, whose response has no list either
+  Q_ASSIGN_OR_RETURN(auto response, broker.Send(request));
+  if (response.coordinators.empty() && !response.host.empty()) {
+    auto& only = response.coordinators.emplace_back();
+    only.key = key;
+    only.node_id = response.node_id;
+    only.host = response.host;
+    only.port = response.port;
+  }
   return OnlyResult(response.coordinators);
 }
 

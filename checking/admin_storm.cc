@@ -106,6 +106,7 @@ void AdminStorm::Delete(const std::string& topic) {
   kafka::DeleteTopicsRequest request;
   request.timeout_ms = 2000;
   request.topics.emplace_back().name = topic;
+  request.topic_names = {topic};
   client_.AnyPeer()->Call(6, request, kAdminTimeout,
                           [this, topic](absl::StatusOr<kafka::DeleteTopicsResponse> response) {
                             if (!response.ok() || response->responses.size() != 1) return;

@@ -209,8 +209,9 @@ void SimConsumer::OnFetched(int32_t broker, const kafka::FetchResponse& response
   bool failed = false;
   for (const auto& topic : response.responses) {
     for (const auto& partition : topic.partitions) {
-      const PartitionName name{version_ >= 13 ? client_.TopicName(topic.topic_id) : topic.topic,
-                               partition.partition_index};
+      const PartitionName name{
+          topic.topic.empty() ? client_.TopicName(topic.topic_id) : topic.topic,
+          partition.partition_index};
       const auto it = asked.find(name);
       if (it == asked.end()) {
         history_.OnOutrage("protocol",

@@ -3,7 +3,10 @@
 #include <algorithm>
 #include <chrono>
 
+#include "absl/strings/str_format.h"
+#include "base/check.h"
 #include "base/event_loop.h"
+#include "proto/kafka/messages/api_versions.h"
 
 namespace quorate::sim {
 namespace {
@@ -13,11 +16,12 @@ constexpr Micros kConnectTimeout = std::chrono::seconds(3);
 }  // namespace
 
 KafkaPeer::KafkaPeer(EventLoop* loop, Network* network, const Endpoint& to, std::string client_id,
-                     Micros delay)
+                     Micros delay, Versions versions)
     : loop_(loop),
       connection_(loop, {.client_id = std::move(client_id)}, [this](const absl::Status& why) {
         if (absl::IsDataLoss(why) && on_wrong_answer) on_wrong_answer(why);
       }) {
+  if (versions == Versions::kNegotiated) Negotiate();
   if (delay == Micros(0)) {
     Connect(network, to);
   } else {
@@ -36,9 +40,38 @@ void KafkaPeer::Connect(Network* network, const Endpoint& to) {
                    }));
 }
 
+// The deadlines of the deferred calls limit the wait.
+void KafkaPeer::Negotiate() {
+  is_negotiating_ = true;
+  const auto on_response = [this](const absl::StatusOr<kafka::ApiVersionsResponse>& response) {
+    is_negotiating_ = false;
+    if (response.ok()) {
+      for (const auto& api : response->api_keys)
+        served_[kafka::ApiKey{api.api_key}] = {api.min_version, api.max_version};
+    }
+    if (served_.empty()) connection_.Fail(absl::UnavailableError("the broker lists no API"));
+    for (auto& call : std::exchange(deferred_, {})) call();
+  };
+  connection_.Call(kafka::ApiVersionsRequest(), 0, on_response);
+}
+
+int16_t KafkaPeer::VersionFor(kafka::ApiKey api, int16_t wanted) {
+  if (served_.empty()) return wanted;
+  const kafka::ApiVersionRange& known = kafka::ApiFor(api);
+  if (const auto range = served_.find(api); range != served_.end()) {
+    const int16_t nearest = std::min(std::max(wanted, range->second.first), range->second.second);
+    if (known.Decodes(nearest)) return nearest;
+  }
+  connection_.Fail(absl::UnimplementedError(
+      absl::StrFormat("the broker does not serve %s in version %d or later",
+                      std::string(known.name), known.codec_min_version)));
+  return wanted;
+}
+
 void KafkaPeer::CallAny(kafka::ApiKey key, int16_t version, const kafka::Tree& request,
                         Patience patience,
                         absl::AnyInvocable<void(absl::StatusOr<kafka::Tree>)> done) {
+  QCHECK(!is_negotiating_);
   Expect(patience);
   auto decode = [this, key, version,
                  done = std::move(done)](absl::StatusOr<kafka::Reader> in) mutable {

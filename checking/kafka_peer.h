@@ -1,7 +1,8 @@
 // checking/kafka_peer.h
 //
 // KafkaPeer: a simulated client's connection to one broker. It connects by itself, and gives up a
-// broker that does not answer a call in the time the client has for it.
+// broker that does not answer a call in the time the client has for it. It can negotiate API
+// versions, and does so for each connection, because a broker may return as another release.
 //
 // Owned by its client's process; callbacks come on its loop.
 #pragma once
@@ -9,8 +10,10 @@
 #include <cstdint>
 #include <deque>
 #include <functional>
+#include <map>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/functional/any_invocable.h"
 #include "absl/status/status.h"
@@ -30,9 +33,17 @@ namespace quorate::sim {
 
 class KafkaPeer {
  public:
+  // Which version a call uses.
+  enum class Versions {
+    kAsGiven,
+    // The nearest one that the broker serves. If it serves none that the codec knows, the
+    // connection ends with kUnimplemented.
+    kNegotiated,
+  };
+
   // Connects after `delay`; what is called before that waits for it.
   KafkaPeer(EventLoop* loop, Network* network, const Endpoint& to, std::string client_id,
-            Micros delay);
+            Micros delay, Versions versions = Versions::kAsGiven);
   ~KafkaPeer();
   KafkaPeer(const KafkaPeer&) = delete;
   KafkaPeer& operator=(const KafkaPeer&) = delete;
@@ -47,7 +58,14 @@ class KafkaPeer {
       OnAnswer(response.status());
       done(std::move(response));
     };
-    Sent(connection_.Call(request, version, std::move(answered)));
+    const auto send = [this, version](const Request& ready, auto then) {
+      const int16_t served = VersionFor(kafka::ApiKey{Request::kApiKey}, version);
+      Sent(connection_.Call(ready, served, std::move(then)));
+    };
+    if (!is_negotiating_) return send(request, std::move(answered));
+    deferred_.push_back([send, request, answered = std::move(answered)]() mutable {
+      send(request, std::move(answered));
+    });
   }
 
   // How long a request that asks for this may take.
@@ -57,6 +75,7 @@ class KafkaPeer {
     bool overdue_then = true;
   };
   // The same for any request; that an answer is none of this API is only told to `done`.
+  // REQUIRES, also for Tell: Versions::kAsGiven.
   void CallAny(kafka::ApiKey key, int16_t version, const kafka::Tree& request, Patience patience,
                absl::AnyInvocable<void(absl::StatusOr<kafka::Tree>)> done);
   // One that is not answered.
@@ -75,6 +94,7 @@ class KafkaPeer {
   // The connection is gone: every call fails.
   bool broken() const { return !connection_.failure().ok(); }
   bool connected() const { return connected_; }  // also if it broke since
+  bool is_negotiating() const { return is_negotiating_; }
 
  private:
   struct Deadline {
@@ -83,6 +103,8 @@ class KafkaPeer {
   };
 
   void Connect(Network* network, const Endpoint& to);
+  void Negotiate();
+  int16_t VersionFor(kafka::ApiKey api, int16_t wanted);
   void Expect(Patience patience);
   void OnAnswer(const absl::Status& status);
   void Sent(size_t size);
@@ -91,6 +113,10 @@ class KafkaPeer {
   EventLoop* const loop_;
   KafkaClientConnection connection_;
   bool connected_ = false;
+  bool is_negotiating_ = false;
+  std::vector<absl::AnyInvocable<void()>> deferred_;  // the calls of that time
+  // The lowest and the highest version of each API; empty without a negotiation.
+  std::map<kafka::ApiKey, std::pair<int16_t, int16_t>> served_;
   std::deque<Deadline> deadlines_;  // of the calls that wait, in their order
   TimerId timer_ = TimerId::kNone;
   Guard guard_;

@@ -239,7 +239,7 @@ void SimProducer::SendTo(int32_t broker, const std::vector<size_t>& lanes) {
         if (response.ok()) {
           for (const auto& topic : response->responses) {
             const auto named = names.find(topic.topic_id);
-            const std::string name = version_ < 13          ? topic.name
+            const std::string name = !topic.name.empty()    ? topic.name
                                      : named == names.end() ? ""
                                                             : named->second;
             for (const auto& partition : topic.partition_responses) {

@@ -57,7 +57,7 @@ KafkaPeer* SimClient::PeerAt(const Endpoint& at) {
   }
   if (peer == nullptr) {
     peer = std::make_unique<KafkaPeer>(&loop(), &ground_.network, at, name(),
-                                       ReconnectDelay(failures));
+                                       ReconnectDelay(failures), ground_.versions);
     peer->patience_factor = ground_.patience;
     peer->on_overdue = [this] {
       if (on_overdue) on_overdue();

@@ -32,6 +32,8 @@ struct ClientGround {
   Network& network;  // of this loop
   Random& random;    // its own
   int patience = 1;  // the factor of its timeouts
+  KafkaPeer::Versions versions = KafkaPeer::Versions::kAsGiven;
+  bool has_transactions_v2 = true;  // the cluster has finalized transaction.version 2
 };
 
 struct LeaderView {
@@ -49,6 +51,7 @@ class SimClient {
   Random& random() { return ground_.random; }
   Network& network() { return ground_.network; }
   const std::string& name() const { return name_; }
+  bool has_transactions_v2() const { return ground_.has_transactions_v2; }
 
   // A timeout that a request carries. Those of KafkaPeer::Call are stretched there.
   int32_t Stretched(int32_t timeout_ms) const { return timeout_ms * ground_.patience; }

@@ -78,7 +78,7 @@ SimTransactor::SimTransactor(SimClient& client, int32_t number, std::string id,
       partitions_(std::move(partitions)),
       history_(history),
       transactions_(transactions),
-      epoch_per_transaction_(client.random().Chance(0.5)) {}
+      epoch_per_transaction_(client.random().Chance(0.5) && client.has_transactions_v2()) {}
 
 void SimTransactor::Start() {
   client_.RefreshMetadata();

@@ -61,6 +61,7 @@ absl::Status WithHint(const absl::Status& status, const std::string& hint) {
 }
 
 // Releases of Quorate before IsQuorate have exactly this metadata.version, and none of these APIs.
+// Any other implementation of the protocol counts as Apache Kafka.
 bool IsApacheKafka(const kafka::ApiVersionsResponse& response) {
   constexpr int16_t kMetadataVersionOfReleases = 30;
   constexpr std::array<int16_t, 3> kKafkaOnlyKeys = {
@@ -70,9 +71,9 @@ bool IsApacheKafka(const kafka::ApiVersionsResponse& response) {
                              [&](const auto& api) {
                                return std::ranges::count(kKafkaOnlyKeys, api.api_key) > 0;
                              }) ||
-         std::ranges::any_of(response.supported_features, [](const auto& feature) {
+         std::ranges::none_of(response.supported_features, [](const auto& feature) {
            return feature.name == "metadata.version" &&
-                  feature.max_version != kMetadataVersionOfReleases;
+                  feature.max_version == kMetadataVersionOfReleases;
          });
 }
 
@@ -152,8 +153,20 @@ absl::Status AdminClient::Recognize(int timeout_ms) {
   kafka::ApiVersionsRequest request;
   request.client_software_name = "quorate-cli";
   request.client_software_version = "1";
-  Q_ASSIGN_OR_RETURN(const auto response, Call(request, timeout_ms, 3));
-  const bool is_kafka = IsApacheKafka(response);
+  kafka::ApiVersionsResponse response;
+  // A broker that lacks version 3 refuses it in the format of version 0.
+  const auto encode = [&](kafka::Writer& out) { request.Encode(out, 3); };
+  const auto decode = [&](kafka::Reader& in) {
+    const bool is_decoded = response.Decode(in, 3).ok();
+    if (!is_decoded) response.error_code = Code(kafka::KafkaError::kUnsupportedVersion);
+    return absl::OkStatus();
+  };
+  Q_RETURN_IF_ERROR(Transmit({kafka::ApiKey::kApiVersions, 3, timeout_ms, encode, decode}, 3));
+  const bool is_old = response.error_code == Code(kafka::KafkaError::kUnsupportedVersion);
+  if (is_old) {
+    Q_ASSIGN_OR_RETURN(response, Call(request, timeout_ms, 0));
+  }
+  const bool is_kafka = is_old || IsApacheKafka(response);
   access_.set_server_kind(is_kafka ? ServerKind::kKafka : ServerKind::kQuorate);
   for (const auto& api : response.api_keys) {
     if (is_kafka) kafka_versions_[kafka::ApiKey{api.api_key}] = api.max_version;

@@ -3,13 +3,23 @@
 #include "absl/strings/str_format.h"
 #include "proto/kafka/messages/api_versions.h"
 #include "proto/kafka/messages/describe_cluster.h"
+#include "proto/kafka/messages/metadata.h"
 
 namespace quorate {
 
 absl::StatusOr<std::map<int32_t, std::string>> BrokersOf(BrokerChannel& broker) {
-  Q_ASSIGN_OR_RETURN(const auto cluster, broker.Send(kafka::DescribeClusterRequest()));
+  const auto cluster = broker.Send(kafka::DescribeClusterRequest());
   std::map<int32_t, std::string> addresses;
-  for (const auto& one : cluster.brokers)
+  if (kafka::CarriedError(cluster.status()) == kafka::KafkaError::kUnsupportedVersion) {
+    kafka::MetadataRequest request;  // before Kafka 2.8
+    request.topics.emplace();
+    Q_ASSIGN_OR_RETURN(const auto metadata, broker.Send(request));
+    for (const auto& one : metadata.brokers)
+      addresses[one.node_id] = Endpoint{one.host, one.port}.ToString();
+    return addresses;
+  }
+  Q_RETURN_IF_ERROR(cluster.status());
+  for (const auto& one : cluster->brokers)
     addresses[one.broker_id] = Endpoint{one.host, one.port}.ToString();
   return addresses;
 }
