@@ -238,8 +238,9 @@ void ChaosControl::HandleNode(const HttpMessage& request, const std::string& pat
                               HttpServer::Reply reply) {
   const std::vector<std::string> parts =
       absl::StrSplit(path.substr(std::string(kNodes).size()), '/');
-  int32_t node = 0;
-  if (request.method != "POST" || parts.size() != 2 || !absl::SimpleAtoi(parts[0], &node)) {
+  int32_t node = kAllNodes;
+  if (request.method != "POST" || parts.size() != 2 ||
+      (parts[0] != "all" && (!absl::SimpleAtoi(parts[0], &node) || node < 0))) {
     return reply(
         ErrorResponse(absl::InvalidArgumentError("POST " + std::string(kNodes) + "2/kill")));
   }
@@ -251,7 +252,9 @@ void ChaosControl::HandleNode(const HttpMessage& request, const std::string& pat
   const bool breaks = parts[1] != "start" && parts[1] != "resume" && parts[1] != "heal" &&
                       QueryOf(request.target, "quiet") != "1";
   const std::string what =
-      breaks ? absl::StrFormat("%s node %d%s", parts[1], node, timing->Text()) : "";
+      breaks ? absl::StrFormat("%s %s%s", parts[1],
+                               node == kAllNodes ? "all nodes" : "node " + parts[0], timing->Text())
+             : "";
   const bool anyway = QueryOf(request.target, "anyway") == "1";
   hands_.order_node(node, parts[1], anyway, *timing,
                     [this, what, reply = std::move(reply)](const absl::Status& status) mutable {

@@ -38,13 +38,15 @@ std::string EventTiming::Query() const {
 }
 
 bool HasDuration(std::string_view event) {
-  return event == "stall-disk" || event == "slow-network";
+  return event == "stall-disk" || event == "slow-network" || event == "stop" || event == "kill" ||
+         event == "pause" || event == "isolate";
 }
 
 absl::StatusOr<EventTiming> ParseEventTiming(std::string_view event, const std::string& duration,
                                              const std::string& round_trip) {
   if (!duration.empty() && !HasDuration(event))
-    return absl::InvalidArgumentError("--for applies only to stall-disk and slow-network");
+    return absl::InvalidArgumentError(
+        "--for applies only to stop, kill, pause, isolate, stall-disk and slow-network");
   if (!round_trip.empty() && event != "slow-network")
     return absl::InvalidArgumentError("--round-trip applies only to slow-network");
   EventTiming timing;

@@ -1,6 +1,6 @@
 // chaos/event_timing.h
 //
-// The options of the events stall-disk and slow-network. The command line, plans and the HTTP API
+// The options of the events that last for a time. The command line, plans and the HTTP API
 // all validate them here.
 //
 //   quorate chaos do slow-network 2 --for 10s --round-trip 150ms
@@ -9,6 +9,7 @@
 // Pure.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -17,9 +18,12 @@
 
 namespace quorate::chaos {
 
+// As a node's ID, it stands for the target `all`.
+inline constexpr int32_t kAllNodes = -1;
+
 // How long an event lasts, and how slow it is. A value.
 struct EventTiming {
-  Micros duration{0};    // 0: until heal
+  Micros duration{0};    // 0: until heal, start or resume; a killed node restarts at once
   Micros round_trip{0};  // 0: the default
 
   // " for 10s with a round trip of 150ms"; empty without options.

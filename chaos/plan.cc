@@ -22,7 +22,8 @@ namespace {
 constexpr char kRuleLife[] = "3s";
 constexpr char kEventDuration[] = "5s";
 constexpr char kExpected[] =
-    "'add RULE', 'do EVENT TARGET', 'clock +7d', 'input backlog', 'program kill', 'program "
+    "'add RULE', 'do EVENT TARGET', 'wait 30s', 'clock +7d', 'input backlog', 'program kill', "
+    "'program "
     "kill-before|kill-after REQUEST', 'program pause|zombie|delay-kill 10s', the same with "
     "'service NAME' for 'program', or 'dependency NAME disconnect|lose|outage 5s' is expected";
 
@@ -46,18 +47,22 @@ absl::Status ParseRuleStep(std::string text, PlanStep* step) {
   return ParseRule(example).status();
 }
 
-// "do EVENT TARGET --for 5s --round-trip 300ms". An event with a duration always ends by itself,
+// "do EVENT TARGET --for 5s --round-trip 300ms". Stalls and delays always end by themselves,
 // so that no plan depends on a later `heal`, which shuffling or shrinking could take away.
-absl::Status ParseEventStep(const std::vector<std::string>& words, PlanStep* step) {
+absl::Status ParseEventStep(std::vector<std::string> words, PlanStep* step) {
+  const auto anyway = std::find(words.begin() + 3, words.end(), "--anyway");
+  step->anyway = anyway != words.end();
+  if (step->anyway) words.erase(anyway);
   step->kind = PlanStep::Kind::kEvent;
   step->what = words[1];
   step->target = words[2];
-  std::string duration = HasDuration(step->what) ? kEventDuration : "";
+  std::string duration =
+      step->what == "stall-disk" || step->what == "slow-network" ? kEventDuration : "";
   std::string round_trip;
   for (size_t i = 3; i < words.size(); i += 2) {
     if (i + 1 == words.size() || (words[i] != "--for" && words[i] != "--round-trip")) {
       return absl::InvalidArgumentError(
-          "only --for 5s and --round-trip 300ms may follow the target");
+          "only --for 5s, --round-trip 300ms and --anyway may follow the target");
     }
     (words[i] == "--for" ? duration : round_trip) = words[i + 1];
   }
@@ -107,6 +112,13 @@ absl::Status ParseStep(const std::string& line, PlanStep* step) {
     return ParseRuleStep(std::string(absl::StripAsciiWhitespace(line.substr(3))), step);
   }
   if (words.size() >= 3 && words[0] == "do") return ParseEventStep(words, step);
+  if (words.size() == 2 && words[0] == "wait") {
+    step->kind = PlanStep::Kind::kWait;
+    const bool is_valid = absl::ParseDuration(words[1], &step->time) &&
+                          step->time >= absl::ZeroDuration() && step->time <= absl::Hours(24);
+    return is_valid ? absl::OkStatus()
+                    : absl::InvalidArgumentError("a duration up to 24h is expected, such as 30s");
+  }
   if (words.size() == 2 && words[0] == "clock") {
     step->kind = PlanStep::Kind::kClock;
     step->what = words[1];
@@ -153,6 +165,28 @@ absl::StatusOr<std::vector<PlanStep>> ParsePlan(const std::vector<std::string>& 
   }
   if (plan.empty()) return absl::InvalidArgumentError(std::string("it has no step; ") + kExpected);
   return plan;
+}
+
+Micros PlanStep::background_time() const {
+  absl::Duration rule_life;
+  const bool is_rule = kind == Kind::kRule && absl::ParseDuration(life, &rule_life);
+  // A rule with a count usually ends much earlier.
+  return is_rule && ParseRule(absl::StrReplaceAll(what, {{"{", ""}, {"}", ""}}))
+                            .value_or(Rule())
+                            .times == 0
+             ? absl::ToChronoMicroseconds(rule_life)
+             : timing.duration;
+}
+
+std::vector<Micros> PausesBefore(const std::vector<PlanStep>& plan, Micros time) {
+  using enum PlanStep::Kind;
+  std::vector<Micros> pauses(plan.size() + 1, time / static_cast<int64_t>(plan.size() + 1));
+  for (size_t i = 0; i < plan.size(); ++i) {
+    if (plan[i].kind == kWait) pauses[i] = Micros(0);
+    if (plan[i].kind == kWait || (plan[i].kind == kBacklog && i + 1 < plan.size()))
+      pauses[i + 1] = Micros(0);
+  }
+  return pauses;
 }
 
 // What would hide mistakes comes first: a program that is sent back does again what it had missed,

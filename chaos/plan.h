@@ -7,6 +7,8 @@
 //   add produce topic=orders -> NOT_ENOUGH_REPLICAS --for 3s
 //   do kill leader:{topic}/0
 //   do stall-disk 2 --for 3s     also: slow-network 2 --round-trip 150ms; 5s by default
+//   do stop all --for 70s        also: kill, pause, isolate; the plan goes on meanwhile
+//   wait 30s
 //   clock +7d
 //   program kill                 also: pause 10s, zombie 6s, delay-kill 6s
 //   program kill-before offset-commit,end-txn      also: kill-after
@@ -43,7 +45,8 @@ struct PlanStep {
     kKillAfter,
     kBacklog,
     kPoison,
-    kDependency
+    kDependency,
+    kWait
   };
   std::string title;
   Kind kind = Kind::kRule;
@@ -51,9 +54,14 @@ struct PlanStep {
   std::string target;   // of an event; else the service or the dependency
   EventTiming timing;   // of an event
   std::string life;     // of a rule
-  absl::Duration time;  // of a pause or an outage
+  bool anyway = false;  // of an event
+  absl::Duration time;  // of a pause, an outage or a wait
   std::string line;     // as in the plan
 
+  // A wait or a backlog only prepares one.
+  bool is_fault() const { return kind != Kind::kWait && kind != Kind::kBacklog; }
+  // For how long it goes on, at most, while the plan proceeds.
+  Micros background_time() const;
   bool acts_on_application() const {
     return kind >= Kind::kKillProgram && kind <= Kind::kKillAfter;
   }
@@ -61,6 +69,10 @@ struct PlanStep {
 
 // ERRORS: kInvalidArgument, naming the line.
 absl::StatusOr<std::vector<PlanStep>> ParsePlan(const std::vector<std::string>& lines);
+
+// The pause before each step, and then the one after the last step. They share `time` equally, but
+// there is none beside a `wait`, and none after a backlog, which the next step has to meet.
+std::vector<Micros> PausesBefore(const std::vector<PlanStep>& plan, Micros time);
 
 // Each kind of failure once.
 const std::vector<std::string>& DefaultPlan();

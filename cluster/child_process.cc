@@ -133,6 +133,7 @@ std::string ChildProcess::WaitOrKill(int timeout_ms) {
   int wait_status = 0;
   waitpid(pid_, &wait_status, 0);
   pid_ = -1;
+  has_succeeded_ = wait_status == 0;
   return Ending(wait_status);
 }
 

@@ -54,7 +54,7 @@ class ChildProcess {
   // once and running() turns false.
   std::optional<std::string> Reap();
 
-  // Whether it had exited with 0 when Reap reported its end.
+  // Whether it had exited with 0 when Reap or WaitOrKill reported its end.
   bool has_succeeded() const { return has_succeeded_; }
 
   // Waits for the end, at most `timeout_ms`, then kills. Returns how it ended.

@@ -356,6 +356,10 @@ std::vector<std::string> LocalCluster::Supervise() {
     if (std::optional<std::string> how = node.process->Reap()) {
       events.push_back(HandleDeath(node, *how));
     }
+    if (node.absence_end.has_value() && *node.absence_end <= SteadyClock::now()) {
+      node.absence_end.reset();
+      IgnoreError(Signal(node, "start"), "it cannot fail");
+    }
     if (node.wanted && !node.held && !node.process->running() &&
         SteadyClock::now() >= node.start_due) {
       if (absl::Status started = StartNode(node); !started.ok()) {
@@ -383,14 +387,19 @@ absl::Status LocalCluster::Order(NodeId id, std::string_view order, bool anyway,
         absl::StrFormat("no node %d: there are %d", id.value(), nodes_.size()));
   }
   const bool takes_out = order == "halt" || order == "stop" || order == "pause" ||
-                         order == "isolate" ||
-                         (order == "stall-disk" && timing.duration == Micros(0));
-  if (takes_out && !anyway) Q_RETURN_IF_ERROR(CheckMajorityWithout(*node));
+                         order == "isolate" || order == "stall-disk";
+  const bool is_timed = timing.duration > Micros(0);
+  if (takes_out && !is_timed && !anyway) Q_RETURN_IF_ERROR(CheckMajorityWithout(*node));
   for (const char* fault :
        {"isolate", "fill-disk", "slow-disk", "stall-disk", "slow-network", "reset-links", "heal"}) {
     if (order == fault) return Afflict(*node, order, timing);
   }
-  return Signal(*node, order);
+  // Of two absences that overlap, the later end counts. Any other order ends the earlier one.
+  const auto earlier = std::exchange(node->absence_end, std::nullopt);
+  if (is_timed)
+    node->absence_end =
+        std::max(earlier.value_or(SteadyClock::now()), SteadyClock::now() + timing.duration);
+  return Signal(*node, is_timed && order == "kill" ? "halt" : order);
 }
 
 absl::Status LocalCluster::CheckMajorityWithout(const LocalNode& without) const {

@@ -44,7 +44,7 @@ struct LocalClusterOptions {
   std::function<absl::Status(const LocalCluster&)> restore = nullptr;
 };
 
-// The parameters of stall-disk and slow-network.
+// The parameters of an order that lasts for a time.
 struct FaultTiming {
   Micros duration{0};    // 0: until heal
   Micros round_trip{0};  // of slow-network; 0: 300 ms
@@ -69,6 +69,9 @@ struct LocalNode {
   bool held = false;    // stays down until it is told to start
   bool paused = false;  // stands still
   bool isolated = false;
+  // When a timed stop, kill or pause ends, and a timed isolation.
+  std::optional<std::chrono::steady_clock::time_point> absence_end;
+  std::optional<std::chrono::steady_clock::time_point> isolation_end;
   // When stall-disk and slow-network end; time_point::max() is at heal. Absent: not active.
   std::optional<std::chrono::steady_clock::time_point> stall_end;
   std::optional<std::chrono::steady_clock::time_point> slow_network_end;
@@ -108,7 +111,8 @@ class LocalCluster {
   // other nodes and it do not reach each other, clients reach it; fill-disk: records find no space;
   // slow-disk: each sync takes long; stall-disk: writes and syncs block; slow-network: its traffic
   // with the other nodes is delayed; heal ends these five. reset-links: its open connections and
-  // calls with the other nodes break once.
+  // calls with the other nodes break once. With a duration, kill, stop, pause and isolate end by
+  // themselves, and need no majority.
   // ERRORS: kNotFound (node), kInvalidArgument (order); kFailedPrecondition, unless `anyway`, if
   // less than a majority of nodes would be left to work together.
   absl::Status Order(NodeId node, std::string_view order, bool anyway = false,

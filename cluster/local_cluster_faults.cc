@@ -51,6 +51,7 @@ absl::Status LocalCluster::Afflict(LocalNode& node, std::string_view order,
   }
   if (order == "isolate") {
     node.isolated = true;
+    node.isolation_end = std::max(node.isolation_end.value_or(end), end);
     return CutLinks();
   }
   QCHECK(order == "heal");
@@ -69,6 +70,11 @@ absl::Status LocalCluster::EndTimedFaults(LocalNode& node, FaultClock::time_poin
   if (node.stall_end && *node.stall_end <= now) {
     Q_RETURN_IF_ERROR(node.switches->SetDiskStalled(false));
     node.stall_end.reset();
+  }
+  if (node.isolation_end && *node.isolation_end <= now) {
+    node.isolated = false;
+    Q_RETURN_IF_ERROR(CutLinks());
+    node.isolation_end.reset();
   }
   if (node.slow_network_end && *node.slow_network_end <= now) {
     node.round_trip = Micros(0);

@@ -34,7 +34,7 @@ json StepJson(const json& verdict, const std::vector<StepReport>& steps, size_t 
     const bool is_named =
         std::ranges::any_of(steps, [&](const StepReport& one) { return names(what, one); });
     for (size_t i = 0; i < steps.size() && start_of(i) <= at; ++i) {
-      if (!is_named || names(what, steps[i])) owner = i;
+      if (is_named ? names(what, steps[i]) : !steps[i].is_wait) owner = i;
     }
     if (owner != index) continue;
     if (out["events"].empty()) out["at_ms"] = at;
@@ -57,6 +57,7 @@ std::string WithPlanCoverage(const std::string& verdict, const std::vector<StepR
   json happened = json::array();
   for (size_t i = 0; i < steps.size(); ++i) {
     const StepReport& step = steps[i];
+    if (step.is_wait) continue;
     if (!step.skipped.empty()) {
       missed.push_back("`" + step.line + "` (" + step.skipped + ")");
     } else if (!step.rules.empty() && std::ranges::none_of(step.rules, has_matched)) {
@@ -73,6 +74,9 @@ std::string WithPlanCoverage(const std::string& verdict, const std::vector<StepR
     if (!has_failure && parsed["findings"].empty())
       parsed["not_judged"] = "no failure of the plan happened";
   }
+  const auto refused = std::ranges::find_if(steps, &StepReport::was_refused);
+  if (refused != steps.end() && parsed["findings"].empty())
+    parsed["not_judged"] = "`" + refused->line + "` was refused: " + refused->skipped;
   if (!shortfall.empty() && parsed["findings"].empty()) parsed["not_judged"] = shortfall;
   return parsed.dump(2, ' ', false, json::error_handler_t::replace) + "\n";
 }

@@ -19,11 +19,13 @@ struct StepReport {
   bool is_failure = true;          // a backlog only prepares one
   std::string title = {};          // in plain words, if the plan has them
   int64_t ago_ms = 0;              // from its start to the verdict, or a little more
+  bool was_refused = false;        // It was left out although it applies to the application.
+  bool is_wait = false;
 };
 
 // Returns `verdict` (verdict_json.h) with the steps that happened as `steps`, their number as
 // `steps_happened`, and the others under `not_checked`. With neither a finding nor a failure that
-// happened, it also gets `not_judged`; likewise with a `shortfall` of inputs
+// happened, it also gets `not_judged`; likewise with a refused step, or a `shortfall` of inputs
 // (service/input_pace.h).
 std::string WithPlanCoverage(const std::string& verdict, const std::vector<StepReport>& steps,
                              const std::string& shortfall = "");

@@ -1,5 +1,6 @@
 #include "chaos/runner/chaos_control.h"
 
+#include <algorithm>
 #include <cstdlib>
 #include <nlohmann/json.hpp>
 
@@ -26,6 +27,21 @@ absl::Status NoControl(const std::string& url) {
 
 absl::Status Unreached(absl::Status status) {
   status.SetPayload(kUnreached, absl::Cord());
+  return status;
+}
+
+absl::Status InjectIntoQuickstart(const QuickstartRecord& quickstart, int32_t node,
+                                  const NodeFault& fault) {
+  if (fault.timing.duration > Micros(0))
+    return absl::InvalidArgumentError("--for needs a cluster from `quorate cluster up --chaos`");
+  if (node != kAllNodes)
+    return InjectQuickstartFault(quickstart, NodeId(node), fault.name, fault.anyway);
+  // A node that starts without a majority does not serve, so only the last one is waited for.
+  absl::Status status;
+  for (int32_t id = 1; id <= std::ssize(quickstart.servers); ++id) {
+    status.Update(InjectQuickstartFault(quickstart, NodeId(id), fault.name, /*anyway=*/true,
+                                        /*awaits_service=*/id == std::ssize(quickstart.servers)));
+  }
   return status;
 }
 
@@ -82,11 +98,23 @@ absl::StatusOr<std::vector<Endpoint>> ChaosControl::Brokers() const {
 }
 
 absl::Status ChaosControl::Inject(int32_t node, const NodeFault& fault) const {
-  if (quickstart) return InjectQuickstartFault(*quickstart, NodeId(node), fault.name, fault.anyway);
+  if (quickstart) return InjectIntoQuickstart(*quickstart, node, fault);
   std::string query = absl::StrFormat("%s%s%s", fault.anyway ? "&anyway=1" : "",
                                       fault.is_part ? "&quiet=1" : "", fault.timing.Query());
   if (!query.empty()) query.front() = '?';
-  return Ask("POST", absl::StrFormat("/v1/nodes/%d/%s%s", node, fault.name, query)).status();
+  const std::string target = node == kAllNodes ? "all" : std::to_string(node);
+  return Ask("POST", absl::StrFormat("/v1/nodes/%s/%s%s", target, fault.name, query), "",
+             order_timeout_ms)
+      .status();
+}
+
+absl::StatusOr<bool> ChaosControl::HasLiveRules() const {
+  if (quickstart) return false;
+  Q_ASSIGN_OR_RETURN(const std::string rules, Ask("GET", "/v1/rules"));
+  return std::ranges::any_of(
+      ParseOwnJson(rules).value("rules", json::array()), [](const json& one) {
+        return one.value("ends_in_ms", int64_t{0}) > 0 && !one.value("spent", false);
+      });
 }
 
 absl::Status ChaosControl::NoteFailure(const std::string& what) const {

@@ -23,6 +23,8 @@ namespace quorate {
 // Names the control server to programs and commands that are started beside it.
 inline constexpr char kChaosVariable[] = "QUORATE_CHAOS";
 
+using chaos::kAllNodes;
+
 // What is done to a node.
 struct NodeFault {
   std::string name;      // as in LocalCluster::Order
@@ -36,6 +38,7 @@ struct ChaosControl {
   // To the cluster behind the proxy, at any servers.
   ClusterAccess login = ClusterAccess::WithoutLogin("");
   std::optional<QuickstartRecord> quickstart = std::nullopt;  // in place of `url`
+  int order_timeout_ms = 45'000;
 
   // Returns the JSON object that it answers. ERRORS: with what it said, if it refused; kNotFound if
   // there is no such thing; IsUnreached if nobody was asked.
@@ -50,7 +53,10 @@ struct ChaosControl {
   // Where the cluster itself is, past the proxy and its rules. ERRORS: as Ask.
   absl::StatusOr<std::vector<Endpoint>> Brokers() const;
 
-  // ERRORS: as Ask and LocalCluster::Order.
+  // Whether a rule can still strike. ERRORS: as Ask.
+  absl::StatusOr<bool> HasLiveRules() const;
+
+  // `node` may be kAllNodes. ERRORS: as Ask and LocalCluster::Order.
   absl::Status Inject(int32_t node, const NodeFault& fault) const;
   // Adds a failure that the proxy cannot have seen to its timeline, if there is a proxy.
   // ERRORS: as Ask.

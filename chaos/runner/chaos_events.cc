@@ -9,6 +9,7 @@
 #include <type_traits>
 #include <vector>
 
+#include "absl/strings/cord.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
 #include "admin/configs.h"
@@ -34,6 +35,7 @@
 namespace quorate {
 namespace {
 
+constexpr char kNotApplicable[] = "quorate.dev/not-applicable";
 constexpr int kTimeoutMs = 10'000;
 constexpr int kLookAgainMs = 50;
 // A leader alone: its followers are not missed by the controllers yet.
@@ -63,7 +65,7 @@ class Cluster {
     for (const Endpoint& broker : brokers_) {
       if (broker.ToString() != except) others.push_back(broker);
     }
-    if (others.empty()) return absl::FailedPreconditionError("there is no other broker");
+    if (others.empty()) return NotApplicable("there is no other broker");
     return ConnectTo(ListOf(others));
   }
   absl::StatusOr<std::unique_ptr<AdminClient>> ConnectTo(const std::string& servers) const {
@@ -125,11 +127,12 @@ absl::StatusOr<int32_t> IdOf(const absl::StatusOr<Node>& node) {
 // "2", "controller", "leader:orders/0", "coordinator:billing".
 absl::StatusOr<int32_t> NodeFor(const Order& order) {
   int32_t number = 0;
-  if (absl::SimpleAtoi(order.event.target, &number)) return number;
+  if (order.event.target == "all") return kAllNodes;
+  if (absl::SimpleAtoi(order.event.target, &number) && number >= 0) return number;
   Q_ASSIGN_OR_RETURN(const Cluster cluster, Cluster::Of(order.control));
   Q_ASSIGN_OR_RETURN(const auto client, cluster.Connect());
   absl::StatusOr<Node> node = absl::InvalidArgumentError(
-      absl::StrFormat("'%s': 2, controller, leader:TOPIC/0 or coordinator:GROUP is expected",
+      absl::StrFormat("'%s': 2, all, controller, leader:TOPIC/0 or coordinator:GROUP is expected",
                       Printable(order.event.target)));
   const size_t colon = order.event.target.find(':');
   const std::string kind = order.event.target.substr(0, colon);
@@ -151,6 +154,7 @@ absl::Status Tell(const Order& order) {
 }
 
 std::string OutcomeOf(const ChaosEvent& event) {
+  if (event.timing.duration > Micros(0)) return ": " + event.name + event.timing.Text();
   if (event.name == "kill") return " was killed with SIGKILL, and restarts";
   if (event.name == "stop") return " stays down until you start it";
   if (event.name == "start") return " starts";
@@ -165,7 +169,7 @@ absl::StatusOr<std::string> OrderOne(const Order& order) {
   const ChaosEvent& event = order.event;
   Q_RETURN_IF_ERROR(order.control.Inject(
       node, {.name = event.name, .anyway = event.anyway, .timing = event.timing}));
-  return absl::StrFormat("Node %d%s", node, OutcomeOf(event));
+  return (node == kAllNodes ? "Each node" : absl::StrFormat("Node %d", node)) + OutcomeOf(event);
 }
 
 // Asks, past a node that does not answer, until `find` names another one.
@@ -221,7 +225,7 @@ absl::StatusOr<Node> LeaderWithFollower(AdminClient& client, const std::string& 
     Q_ASSIGN_OR_RETURN(const Node leader, LeaderOf(client, partition));
     if (leader.id >= 0 && leader.followers > 0) return leader;
     if (clock.Now() >= end || stop.Wait(kLookAgainMs)) {
-      return absl::FailedPreconditionError("no other replica is in sync, so none can take over");
+      return NotApplicable("no other replica is in sync, so none can take over");
     }
   }
 }
@@ -361,7 +365,7 @@ absl::StatusOr<kafka::LeaveGroupRequest> LeaveOfAll(AdminClient& coordinator,
 absl::StatusOr<std::string> ExpireMembers(const Order& order, size_t most) {
   Q_ASSIGN_OR_RETURN(const auto coordinator, ConnectToCoordinator(order, kGroupKey));
   Q_ASSIGN_OR_RETURN(auto leave, LeaveOfAll(*coordinator, order.event.target));
-  if (leave.members.empty()) return absl::FailedPreconditionError("it has no member");
+  if (leave.members.empty()) return NotApplicable("it has no member");
   leave.members.resize(std::min(leave.members.size(), most));
   Q_RETURN_IF_ERROR(Leave(*coordinator, leave));
   return leave.members[0].member_id;
@@ -410,6 +414,16 @@ const Kind* KindNamed(const std::string& name) {
 }
 
 }  // namespace
+
+absl::Status NotApplicable(const std::string& why) {
+  absl::Status status = absl::FailedPreconditionError(why);
+  status.SetPayload(kNotApplicable, absl::Cord());
+  return status;
+}
+
+bool IsNotApplicable(const absl::Status& status) {
+  return status.GetPayload(kNotApplicable).has_value();
+}
 
 std::vector<std::string> ChaosEventNames() {
   std::vector<std::string> names;

@@ -31,6 +31,11 @@ struct ChaosEvent {
   chaos::EventTiming timing = {};
 };
 
+// For a fault that has nothing to strike, such as `expire` for a group without members. Any other
+// error of a step is a refusal.
+absl::Status NotApplicable(const std::string& why);
+bool IsNotApplicable(const absl::Status& status);
+
 // Has `event` happen; returns what was done. ERRORS: kInvalidArgument (name, target), kUnavailable
 // if the target has no leader, kDeadlineExceeded if nobody took over from who was stopped; as
 // ChaosControl::Ask, AdminClient.

@@ -29,7 +29,7 @@ absl::StatusOr<TlsKeys> IssueKeysOfProxy(const Authority& authority, int64_t now
 }
 
 ChaosHost::ChaosHost(const Options& options, const std::optional<TlsNetwork::Options>& tls)
-    : thread_("chaos", &clock_), pool_(2, "chaos-pool"), network_(thread_.loop(), &pool_) {
+    : thread_("chaos", &clock_), pool_(4, "chaos-pool"), network_(thread_.loop(), &pool_) {
   Network* of_proxy = &network_;
   if (tls) {
     tls_ = std::make_unique<TlsNetwork>(thread_.loop(), &network_, *tls);
@@ -52,11 +52,15 @@ ChaosHost::ChaosHost(const Options& options, const std::optional<TlsNetwork::Opt
   if (options.takes_orders) {
     hands.order_node = [this](int32_t node, const std::string& what, bool anyway,
                               const chaos::EventTiming& timing, auto done) {
-      Take(
-          {[node, what, anyway, timing](LocalCluster& cluster) {
-             return cluster.Order(NodeId(node), what, anyway, {timing.duration, timing.round_trip});
-           },
-           std::move(done)});
+      Take({[node, what, anyway, timing](LocalCluster& cluster) {
+              const FaultTiming time{timing.duration, timing.round_trip};
+              if (node != chaos::kAllNodes) return cluster.Order(NodeId(node), what, anyway, time);
+              absl::Status status;
+              for (const LocalNode& one : cluster.nodes())
+                status.Update(cluster.Order(one.id, what, /*anyway=*/true, time));
+              return status;
+            },
+            std::move(done)});
     };
     hands.age = [this](Millis by, auto done) {
       Take({[by, now = clock_.WallNow()](LocalCluster& cluster) { return cluster.Age(by, now); },
@@ -64,14 +68,40 @@ ChaosHost::ChaosHost(const Options& options, const std::optional<TlsNetwork::Opt
     };
   }
   if (!options.takes_orders && options.order_node) {
-    hands.order_node = [this, run = options.order_node](int32_t node, const std::string& what, bool,
-                                                        const chaos::EventTiming&, auto done) {
-      pool_.RunThen(
-          thread_.loop(), [run, node, what] { return run(NodeId(node), what); }, std::move(done));
+    hands.order_node = [this, options](int32_t node, const std::string& what, bool,
+                                       const chaos::EventTiming& timing, auto done) {
+      OrderNodes(options, node, what, timing.duration, std::move(done));
     };
   }
   control_ = std::make_unique<chaos::ChaosControl>(thread_.loop(), &network_, proxy_.get(),
                                                    std::move(hands));
+}
+
+void ChaosHost::OrderNodes(const Options& options, int32_t node, const std::string& what,
+                           Micros duration, chaos::ChaosControl::Done done) {
+  const auto to_each = [run = options.order_node,
+                        nodes = node == chaos::kAllNodes
+                                    ? options.ordered_nodes
+                                    : std::vector{NodeId(node)}](const std::string& action) {
+    if (nodes.empty()) return absl::UnavailableError("the brokers' IDs are not known");
+    absl::Status status;
+    for (const NodeId one : nodes) status.Update(run(one, action));
+    return status;
+  };
+  const bool is_timed = duration > Micros(0);
+  pool_.RunThen(
+      thread_.loop(), std::bind_front(to_each, is_timed && what == "kill" ? "halt" : what),
+      [this, to_each, is_timed, back = what == "pause" ? "resume" : "start",
+       end = clock_.Now() + duration, done = std::move(done)](const absl::Status& status) mutable {
+        done(status);
+        if (!is_timed || !status.ok()) return;
+        thread_.loop()->RunAt(end, [this, to_each, back] {
+          pool_.RunThen(thread_.loop(), std::bind_front(to_each, back),
+                        [](const absl::Status& started) {
+                          IgnoreError(started, "the owner of order_node sees its failures");
+                        });
+        });
+      });
 }
 
 void ChaosHost::Take(Order order) {

@@ -62,6 +62,7 @@ class ChaosHost : public ClusterProxy {
     // Else, if it is given, does to the process of a node what was asked for, by the words of
     // LocalCluster::Order. Called on a pool; BLOCKS: may.
     std::function<absl::Status(NodeId node, const std::string& order)> order_node;
+    std::vector<NodeId> ordered_nodes;  // what `all` means for it
   };
 
   // ERRORS: as Network::Listen, CheckPassesProxy and chaos::TlsOfProxy.
@@ -81,6 +82,9 @@ class ChaosHost : public ClusterProxy {
   ChaosHost(const Options& options, const std::optional<TlsNetwork::Options>& tls);
   absl::Status Open(const Options& options);  // on the loop
   void Take(Order order);
+  // On the loop, by Options::order_node. A node that leaves for a time is brought back later.
+  void OrderNodes(const Options& options, int32_t node, const std::string& what, Micros duration,
+                  chaos::ChaosControl::Done done);
 
   PosixClock clock_;
   LoopThread thread_;

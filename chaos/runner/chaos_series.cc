@@ -65,48 +65,66 @@ ChaosSeries::~ChaosSeries() {
 }
 
 absl::StatusOr<bool> ChaosSeries::Run(const std::vector<PlanStep>& plan, Micros time, Micros calm) {
-  const Micros pause = time / static_cast<int64_t>(plan.size() + 1);
-  steps_ = plan.size();
+  const std::vector<Micros> pauses = chaos::PausesBefore(plan, time);
+  steps_ = static_cast<size_t>(std::ranges::count_if(plan, &PlanStep::is_fault));
   calm_ = calm;
-  const auto reckon = [&] {
-    least_remaining_ = Micros(0);
-    for (size_t i = reports_.size(); i < steps_; ++i)
-      least_remaining_ += pause + DurationOf(plan[i]);
-    end_ = clock_.Now() + least_remaining_ + pause + calm;
-    // This much is left even while the next step takes longer than expected.
-    if (reports_.size() < steps_) least_remaining_ -= DurationOf(plan[reports_.size()]);
-  };
-  reckon();
-  bool has_backlog = false;  // the next step has to meet it
   MonoTime events_end = clock_.Now();
-  for (const PlanStep& step : plan) {
-    Q_ASSIGN_OR_RETURN(const bool goes_on, Wait(has_backlog ? Micros(0) : pause));
+  const auto reckon = [&](size_t next) {
+    Micros until_step{0};
+    Micros until_end = events_end - clock_.Now();
+    for (size_t i = next; i < plan.size(); ++i) {
+      until_step += pauses[i] + DurationOf(plan[i]);
+      until_end = std::max(until_end, until_step + plan[i].background_time());
+    }
+    until_end = std::max(until_end, until_step + pauses.back());
+    end_ = clock_.Now() + until_end + calm;
+    // This much is left even while the next step takes longer than expected.
+    least_remaining_ =
+        next < plan.size() ? until_step - pauses[next] - DurationOf(plan[next]) : Micros(0);
+  };
+  for (size_t i = 0; i < plan.size(); ++i) {
+    const PlanStep& step = plan[i];
+    const bool is_wait = step.kind == PlanStep::Kind::kWait;
+    reckon(i);
+    Q_ASSIGN_OR_RETURN(const bool goes_on, Wait(is_wait ? DurationOf(step) : pauses[i]));
     if (!goes_on) return false;
-    has_backlog = step.kind == PlanStep::Kind::kBacklog;
     step_times_.push_back(clock_.Now());
-    reports_.push_back({step.line, "", {}, !has_backlog, step.title});
+    reports_.push_back({step.line, "", {}, step.is_fault(), step.title});
+    reports_.back().is_wait = is_wait;
+    if (is_wait) continue;
     const absl::StatusOr<std::string> done = Do(step);
     if (done.ok()) events_end = std::max(events_end, clock_.Now() + step.timing.duration);
     const std::string how =
         done.ok() ? *done : absl::StrFormat("skipped, because %s", done.status().message());
     reports_.back().skipped = std::string(done.status().message());
-    reckon();
+    reports_.back().was_refused = !done.ok() && !IsNotApplicable(done.status());
+    reckon(i + 1);
     say_(absl::StrFormat("%s: %s (%s)", Printable(step.title), Printable(how), Progress()));
   }
-  // The calm begins only when all stalls and delays are over.
-  const Micros last_pause = std::max(pause, events_end - clock_.Now());
-  end_ = clock_.Now() + last_pause + calm;
-  Q_ASSIGN_OR_RETURN(const bool goes_on, Wait(last_pause));
-  if (!goes_on) return false;
+  return Settle(std::max(pauses.back(), events_end - clock_.Now()));
+}
+
+// The calm begins only when every fault has lasted for as long as its step says.
+absl::StatusOr<bool> ChaosSeries::Settle(Micros pause) {
+  for (bool has_rules = true; has_rules; pause = Millis(4 * kLookMs)) {
+    Q_ASSIGN_OR_RETURN(const bool goes_on, Wait(pause));
+    if (!goes_on) return false;
+    Q_ASSIGN_OR_RETURN(has_rules, control_.HasLiveRules());
+  }
   Q_RETURN_IF_ERROR(control_.Ask("DELETE", "/v1/rules").status());
+  // A plan need not start what it has stopped, and a shrunk one may have lost that step.
+  for (const char* const order : {"heal", "start"})
+    Q_RETURN_IF_ERROR(control_.Inject(kAllNodes, {.name = order}));
+  end_ = clock_.Now() + calm_;
   tend_ = nullptr;
-  return Wait(calm);
+  return Wait(calm_);
 }
 
 std::string ChaosSeries::Progress() const {
   const int64_t left = std::max<int64_t>((end_ - clock_.Now()) / std::chrono::seconds(1), 0);
-  return absl::StrFormat("fault %d of %d, %d:%02d left", reports_.size(), steps_, left / 60,
-                         left % 60);
+  return absl::StrFormat("fault %d of %d, %d:%02d left",
+                         std::ranges::count_if(reports_, &chaos::StepReport::is_failure), steps_,
+                         left / 60, left % 60);
 }
 
 absl::StatusOr<bool> ChaosSeries::Wait(Micros time) {
@@ -139,7 +157,7 @@ absl::StatusOr<std::string> ChaosSeries::WithNames(std::string text, bool in_rul
     if (names.empty() && place == std::string_view("{topic}")) {
       Q_ASSIGN_OR_RETURN(names, Used("topics_read"));
     }
-    if (names.empty()) return absl::NotFoundError("the application uses none");
+    if (names.empty()) return NotApplicable("the application uses none");
     const std::string& name = names[0];
     text = absl::StrReplaceAll(text, {{place, in_rule ? chaos::PatternFor(name) : name}});
   }
@@ -161,7 +179,7 @@ absl::StatusOr<std::string> ChaosSeries::AddRule(const PlanStep& step) {
   Q_ASSIGN_OR_RETURN(const std::vector<std::string> clients,
                      control_.Texts(kClients, "clients", "client"));
   const std::set<std::string> ids(clients.begin(), clients.end());
-  if (ids.empty()) return absl::NotFoundError("no client is connected");
+  if (ids.empty()) return NotApplicable("no client is connected");
   for (const std::string& id : ids) {
     const std::string one = absl::StrReplaceAll(rule, {{"{client}", chaos::PatternFor(id)}});
     Q_RETURN_IF_ERROR(add(one));
@@ -190,14 +208,14 @@ absl::StatusOr<std::string> ChaosSeries::Do(const PlanStep& step) {
       return AddRule(step);
     case PlanStep::Kind::kEvent: {
       Q_ASSIGN_OR_RETURN(const std::string target, WithNames(step.target, /*in_rule=*/false));
-      return DoChaosEvent(control_, {.name = step.what, .target = target, .timing = step.timing});
+      return DoChaosEvent(control_, {step.what, target, step.anyway, step.timing});
     }
     case PlanStep::Kind::kClock:
       Q_RETURN_IF_ERROR(JumpChaosClock(control_, step.what));
       return step.what;
     case PlanStep::Kind::kBacklog:
     case PlanStep::Kind::kPoison:
-      if (!send_) return absl::NotFoundError("it needs --input");
+      if (!send_) return NotApplicable("it needs --input");
       Q_RETURN_IF_ERROR(send_(step));
       Q_RETURN_IF_ERROR(Tell(step.line));
       return "sent";
@@ -210,12 +228,12 @@ absl::StatusOr<std::string> ChaosSeries::Do(const PlanStep& step) {
 
 absl::StatusOr<std::string> ChaosSeries::FailCall(const PlanStep& step) {
   using Fate = chaos::DependencyDirector::Fate;
-  if (calls_ == nullptr) return absl::NotFoundError("it needs --dependency");
+  if (calls_ == nullptr) return NotApplicable("it needs --dependency");
   const Micros outage(absl::ToInt64Microseconds(step.time));
   calls_->Arm(step.target, step.what == "lose" ? Fate::kDoomed : Fate::kClose, outage);
   const absl::Cleanup disarm = [this] { calls_->Disarm(); };
   for (const MonoTime end = clock_.Now() + kRequestTimeout; !calls_->has_struck();) {
-    if (clock_.Now() >= end) return absl::NotFoundError("the application made no such call");
+    if (clock_.Now() >= end) return NotApplicable("the application made no such call");
     Q_ASSIGN_OR_RETURN(const bool goes_on, Wait(Millis(kLookMs)));
     if (!goes_on) return absl::CancelledError("interrupted");
   }
@@ -259,7 +277,7 @@ absl::Status ChaosSeries::KillWhileHeld(ChaosProgram& program, const std::string
       return KillProgram(program);
     }
   }
-  return absl::NotFoundError("the application sent no such request");
+  return NotApplicable("the application sent no such request");
 }
 
 absl::Status ChaosSeries::TakeOver(ChaosProgram& program, Micros time) {
@@ -278,24 +296,23 @@ absl::Status ChaosSeries::TakeOver(ChaosProgram& program, Micros time) {
   }
   Q_RETURN_IF_ERROR(Tell(chaos::kProgramKilled));
   Q_RETURN_IF_ERROR(EndGroups(program));
-  return ending.empty()
-             ? absl::OkStatus()
-             : absl::FailedPreconditionError("a second instance cannot start: it " + ending);
+  return ending.empty() ? absl::OkStatus()
+                        : NotApplicable("a second instance cannot start: it " + ending);
 }
 
 absl::StatusOr<std::string> ChaosSeries::DoToProgram(const PlanStep& step) {
   using enum PlanStep::Kind;
   const auto named = std::ranges::find(programs_, step.target, &ChaosProgram::name);
-  if (named == programs_.end()) return absl::NotFoundError("there is no such service");
+  if (named == programs_.end()) return NotApplicable("there is no such service");
   ChaosProgram& program = **named;
-  if (!program.exists()) return absl::NotFoundError("the test runs no application");
+  if (!program.exists()) return NotApplicable("the test runs no application");
   const Micros time(absl::ToInt64Microseconds(step.time));
   if (step.kind == kDelayKill || step.kind == kZombie) {
     Q_ASSIGN_OR_RETURN(const auto used,
                        Used(step.kind == kZombie ? "groups" : "topics_written", program.name()));
     if (used.empty())
-      return absl::NotFoundError(step.kind == kZombie ? "the application is in no group"
-                                                      : "the application writes no records");
+      return NotApplicable(step.kind == kZombie ? "the application is in no group"
+                                                : "the application writes no records");
     Q_RETURN_IF_ERROR(step.kind == kZombie ? TakeOver(program, time)
                                            : KillWhileHeld(program, "produce", "silence", time));
   } else if (step.kind == kPauseProgram) {

@@ -40,7 +40,7 @@ class ChaosSeries {
   // After the last failure the program goes on for so long: retries come to their ends.
   static constexpr Micros kCalm = std::chrono::seconds(15);
 
-  // Then all rules end, and it is calm for a while. False if a person ended it.
+  // Once every fault has ended, it is calm for a while. False if a person ended it.
   absl::StatusOr<bool> Run(const std::vector<chaos::PlanStep>& plan, Micros time,
                            Micros calm = kCalm);
 
@@ -82,6 +82,7 @@ class ChaosSeries {
   absl::Status KillWhileHeld(ChaosProgram& program, const std::string& requests, const char* effect,
                              Micros delay);
   absl::Status TakeOver(ChaosProgram& program, Micros time);
+  absl::StatusOr<bool> Settle(Micros pause);
   absl::StatusOr<std::string> AddRule(const chaos::PlanStep& step);
   // What one service uses, or all: "topics_written", "groups".
   absl::StatusOr<std::vector<std::string>> Used(const char* list, const std::string& service = "");

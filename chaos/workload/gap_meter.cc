@@ -27,7 +27,7 @@ void GapMeter::OnAck(const PartitionName& partition, MonoTime now) {
   Partition& state = partitions_[partition];
   if (state.waiting == 0) return;
   --state.waiting;
-  if (now - state.since >= kLeast) gaps_.push_back({state.since, now - state.since});
+  if (now - state.since >= kLeast) gaps_.push_back({partition, state.since, now - state.since});
   state.since = now;
 }
 
@@ -39,15 +39,19 @@ const std::string& GapMeter::CauseOf(const Gap& gap) const {
   return later == failures_.begin() ? *kNone : std::prev(later)->second;
 }
 
-std::vector<FailureGaps> GapMeter::Summary(MonoTime now) const {
+std::vector<GapMeter::Gap> GapMeter::All(MonoTime now) const {
   std::vector<Gap> gaps = gaps_;
   for (const auto& [name, state] : partitions_) {
     if (state.waiting > 0 && now - state.since >= kLeast) {
-      gaps.push_back({state.since, now - state.since});
+      gaps.push_back({name, state.since, now - state.since});
     }
   }
+  return gaps;
+}
+
+std::vector<FailureGaps> GapMeter::Summary(MonoTime now) const {
   std::map<std::string, std::vector<Micros>> lengths;
-  for (const Gap& gap : gaps) lengths[CauseOf(gap)].push_back(gap.length);
+  for (const Gap& gap : All(now)) lengths[CauseOf(gap)].push_back(gap.length);
 
   std::vector<FailureGaps> summary;
   if (lengths.contains(kCalm)) summary.push_back({.kind = kCalm});

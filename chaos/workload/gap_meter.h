@@ -39,6 +39,13 @@ class GapMeter {
   static constexpr Micros kLeast = std::chrono::milliseconds(100);
   static constexpr char kCalm[] = "before any failure";
 
+  // One gap of one partition.
+  struct Gap {
+    PartitionName partition;
+    MonoTime begin;
+    Micros length;
+  };
+
   // The times of all calls together do not go back.
   void OnFailure(const std::string& kind, MonoTime now);
   void OnSend(const PartitionName& partition, MonoTime now);
@@ -46,15 +53,12 @@ class GapMeter {
 
   // By kind, in the order in which they first happened; what still lasts counts up to `now`.
   std::vector<FailureGaps> Summary(MonoTime now) const;
+  std::vector<Gap> All(MonoTime now) const;
 
  private:
   struct Partition {
     uint64_t waiting = 0;  // records
     MonoTime since;        // the last acknowledgement, or when the first of them was sent
-  };
-  struct Gap {
-    MonoTime begin;
-    Micros length;
   };
 
   const std::string& CauseOf(const Gap& gap) const;

@@ -18,9 +18,13 @@ LiveClients::LiveClients(EventLoop& loop, Network& network, const WorkloadOption
 SimClient& LiveClients::Make(const std::string& role) {
   seats_.push_back(std::make_unique<Seat>(Seat{SeededRandom(seeds_.Next()), nullptr}));
   Seat& seat = *seats_.back();
+  const ClientGround ground{.loop = loop_,
+                            .network = network_,
+                            .random = seat.random,
+                            .versions = KafkaPeer::Versions::kNegotiated,
+                            .has_transactions_v2 = options_.has_transactions_v2};
   seat.client =
-      std::make_unique<SimClient>(ClientGround{loop_, network_, seat.random},
-                                  options_.name + "-" + role, options_.bootstrap, topics_);
+      std::make_unique<SimClient>(ground, options_.name + "-" + role, options_.bootstrap, topics_);
   judge_.Watch(*seat.client);
   return *seat.client;
 }

@@ -28,8 +28,9 @@ struct WorkloadOptions {
   std::string name;
   std::vector<Endpoint> bootstrap;  // not empty
   uint64_t seed = 1;
-  int16_t replicas = 3;          // of each partition
-  bool exact_watermarks = true;  // as ClientJudge; the cluster is one of Quorate
+  int16_t replicas = 3;             // of each partition
+  bool exact_watermarks = true;     // as ClientJudge; the cluster is one of Quorate
+  bool has_transactions_v2 = true;  // as ClientGround
 };
 
 class LiveClients {

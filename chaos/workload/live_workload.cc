@@ -3,33 +3,17 @@
 #include <utility>
 
 #include "base/status_macros.h"
-#include "security/tls/tls_network.h"
 
 namespace quorate::sim {
 
 LiveWorkload::LiveWorkload(const WorkloadOptions& options, const WorkloadAccess& access,
                            std::function<bool()> interrupted)
-    : interrupted_(std::move(interrupted)),
-      thread_("workload", &clock_),
-      pool_(1, "workload-pool"),
-      network_(thread_.loop(), &pool_),
-      loop_(thread_.loop()) {
-  Network* top = &network_;
-  if (access.tls != nullptr) {
-    TlsNetwork::Options tls;
-    tls.client = std::make_shared<const CurrentTls>(access.tls);
-    tls_ = std::make_unique<TlsNetwork>(thread_.loop(), top, std::move(tls));
-    top = tls_.get();
-  }
-  if (access.login) {
-    login_ = std::make_unique<LoginNetwork>(thread_.loop(), top, *access.login, &secrets_);
-    top = login_.get();
-  }
-  workload_ = std::make_unique<Workload>(*thread_.loop(), *top, options);
-  thread_.Start();
+    : interrupted_(std::move(interrupted)), live_("workload", access) {
+  loop_.Run(
+      [&] { workload_ = std::make_unique<Workload>(live_.loop(), live_.network(), options); });
 }
 
-LiveWorkload::~LiveWorkload() { thread_.StopAndJoin(); }
+LiveWorkload::~LiveWorkload() { live_.Stop(); }
 
 absl::StatusOr<std::unique_ptr<LiveWorkload>> LiveWorkload::Start(
     const WorkloadOptions& options, const WorkloadAccess& access,
@@ -88,6 +72,10 @@ absl::StatusOr<WorkloadOutcome> LiveWorkload::Finish() {
   std::vector<Phase> phases;
   loop_.Run([&] { phases = workload_->Closing(); });
   Q_RETURN_IF_ERROR(Go(phases, /*stops_at_first=*/false).status());
+  return OutcomeSoFar();
+}
+
+WorkloadOutcome LiveWorkload::OutcomeSoFar() {
   WorkloadOutcome outcome;
   loop_.Run([&] { outcome = workload_->Outcome(); });
   return outcome;

@@ -1,7 +1,7 @@
 // chaos/workload/live_workload.h
 //
 // LiveWorkload runs a Workload on a thread of its own, over real sockets and in real time, against
-// any cluster that speaks Kafka's protocol as Apache Kafka 4.1 and later do:
+// any cluster that speaks Kafka's protocol:
 //
 //   auto workload = LiveWorkload::Start(options, access, interrupted);
 //   (*workload)->OnFailure("a leader dies");  // and somebody kills it, and so on
@@ -12,30 +12,16 @@
 
 #include <functional>
 #include <memory>
-#include <optional>
 #include <string>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/clock.h"
-#include "base/posix/loop_thread.h"
-#include "base/posix/posix_blocking_pool.h"
-#include "base/posix/posix_clock.h"
-#include "base/posix/posix_network.h"
-#include "chaos/workload/loop_waiter.h"
+#include "chaos/workload/live_loop.h"
 #include "chaos/workload/workload.h"
-#include "client/login_network.h"
-#include "security/login/password.h"
-#include "security/tls/tls_context.h"
 
 namespace quorate::sim {
-
-// How the clients come into a protected cluster.
-struct WorkloadAccess {
-  std::shared_ptr<const TlsContext> tls;  // of a client; null: they speak no TLS
-  std::optional<SaslCredentials> login;
-};
 
 class LiveWorkload {
  public:
@@ -59,6 +45,8 @@ class LiveWorkload {
   // Ends the clients, reads everything back, and judges. BLOCKS: some 10 s; minutes if the cluster
   // does not recover. REQUIRES: nothing is broken any more; called once. ERRORS: kCancelled.
   absl::StatusOr<WorkloadOutcome> Finish();
+  // Without reading anything back.
+  WorkloadOutcome OutcomeSoFar();
 
  private:
   LiveWorkload(const WorkloadOptions& options, const WorkloadAccess& access,
@@ -68,15 +56,9 @@ class LiveWorkload {
   absl::StatusOr<std::string> Go(const std::vector<Phase>& phases, bool stops_at_first);
 
   const std::function<bool()> interrupted_;
-  PosixClock clock_;
-  LoopThread thread_;
-  PosixBlockingPool pool_;  // looks up names
-  PosixNetwork network_;
-  OpenSslSecretSource secrets_;
-  std::unique_ptr<Network> tls_;    // over network_; may be null
-  std::unique_ptr<Network> login_;  // over both; may be null
+  LiveLoop live_;
+  LoopWaiter& loop_ = live_.waiter();
   std::unique_ptr<Workload> workload_;
-  LoopWaiter loop_;
 };
 
 }  // namespace quorate::sim

@@ -20,6 +20,9 @@ TransactionsPart::TransactionsPart(LiveClients& clients, const TopicPlan& topic,
 
 std::vector<Phase> TransactionsPart::Closing() {
   return {
+      // Two producers with one id can fence each other forever, however healthy the cluster is.
+      {"transactions", [this] { transactors_[0]->Stop(); },
+       [this] { return transactors_[0]->idle() ? "" : NotEnded(); }, kHealPatience},
       {"transactions", [this] { before_ = CommittedById(); }, [this] { return NotCommitting(); },
        kHealPatience},
       {"transactions",

@@ -14,8 +14,8 @@
 namespace quorate::sim {
 
 // Clients with transactions, two of them under one transactional id, and who reads what is
-// committed. At the end something is still committed under each id (which of two that fence each
-// other gets to it nobody promises), and what they did is there as a whole.
+// committed. At the end one of these two stops. Something is then still committed under each id,
+// and what they did is there as a whole.
 class TransactionsPart final : public WorkloadPart {
  public:
   // The topic is theirs alone; their ids are `id` with a number behind it.

@@ -134,6 +134,7 @@ WorkloadOutcome Workload::Outcome() const {
   outcome.commits = groups_->commits();
   outcome.transactions = transactions_->committed();
   outcome.gaps = judge_.gaps.Summary(loop_.Now());
+  outcome.single_gaps = judge_.gaps.All(loop_.Now());
   return outcome;
 }
 

@@ -53,6 +53,7 @@ struct WorkloadOutcome {
   uint64_t commits = 0;               // of groups' offsets, by partition
   uint64_t transactions = 0;          // committed
   std::vector<FailureGaps> gaps;
+  std::vector<GapMeter::Gap> single_gaps;
 };
 
 class Workload {

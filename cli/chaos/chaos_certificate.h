@@ -1,12 +1,15 @@
 // cli/chaos/chaos_certificate.h
 //
 // A cluster's certificate: clients of all kinds work with it while each kind of failure happens
-// again and again, and then every promise that clients can see is looked at (sim/live).
+// again and again, and then every promise that clients can see is looked at (chaos/workload).
 #pragma once
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
+#include "chaos/plan.h"
+#include "cli/chaos/chaos_verdict.h"
 #include "cli/terminal/command_line.h"
 
 namespace quorate {
@@ -25,6 +28,8 @@ struct CertificateOptions {
   // cluster, and exits with 0. Empty: its processes are left alone.
   std::string node_program;
   bool quickstart = false;  // the running quickstart cluster, to which clients connect directly
+  std::vector<chaos::PlanStep> plan;  // empty: random faults
+  ReportOptions report;
 
   bool starts_cluster() const { return bootstrap.empty() && !quickstart; }
 };

@@ -237,6 +237,7 @@ int ReportChaos(const std::string& what, const absl::Status& status, const std::
 
 void RegisterChaosCommands(Command app) {
   Command chaos = app.AddCommand("chaos", "Test a cluster or your application by injecting faults");
+  RegisterChaosVerify(chaos);
   AddProxy(chaos);
 
   auto add_options = std::make_shared<AddOptions>();

@@ -99,7 +99,7 @@ void RegisterChaosEvents(Command chaos) {
   command.Add("target", &options->event.target, "The node, partition, group or producer; see below")
       .Required();
   command.Add("--for", &options->duration,
-              "How long stall-disk or slow-network lasts, up to 24h (default: until heal)");
+              "How long stop, kill, pause, isolate, stall-disk or slow-network lasts, up to 24h");
   command.Add("--round-trip", &options->round_trip,
               "The round-trip time that slow-network adds, up to 1m (default: 300ms)");
   command.AddFlag("--anyway", &options->event.anyway,
@@ -109,7 +109,7 @@ void RegisterChaosEvents(Command chaos) {
                   "Client properties file for connecting directly to the cluster");
   command.OnRun([options] { return Do(*options); });
   command.Footer(
-      "A NODE is 2, controller, leader:TOPIC/0 or coordinator:GROUP.\n"
+      "A NODE is 2, all, controller, leader:TOPIC/0 or coordinator:GROUP.\n"
       "Without --control or $QUORATE_CHAOS, the fault goes to the quickstart cluster:\n"
       "  kill NODE: SIGKILL; the node restarts at once\n"
       "  stop, start, restart NODE: a clean shutdown; a stopped node waits for start\n"

@@ -3,14 +3,14 @@
 #include <algorithm>
 #include <chrono>
 #include <iterator>
-#include <nlohmann/json.hpp>
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_replace.h"
 #include "admin/topics.h"
-#include "base/json_parse.h"
+#include "base/check.h"
 #include "base/status_macros.h"
-#include "chaos/runner/chaos_events.h"
+#include "chaos/rule.h"
 #include "client/blocking/admin_client.h"
 #include "metadata/config/config_text.h"
 #include "node/config/config_keys.h"
@@ -18,17 +18,53 @@
 namespace quorate {
 namespace {
 
-using nlohmann::json;
-
 constexpr int kFailureTimeoutMs = 10'000;
-constexpr char kLife[] = "3s";  // of a rule
 constexpr Micros kStorm = std::chrono::seconds(3);
 // A broker keeps its leaderships during the short stall, and is fenced during the long one.
 constexpr Micros kShortStall = std::chrono::seconds(3);
 constexpr Micros kLongStall = std::chrono::seconds(12);
 constexpr Micros kSlowNetwork = std::chrono::seconds(5);
 
+// The workload takes any other error for a mistake of the cluster.
+bool ExpectsError(const chaos::Rule& rule) {
+  using enum kafka::KafkaError;
+  const kafka::KafkaError error = rule.effect.error;
+  const bool is_of_leader = error == kNotLeaderOrFollower || error == kKafkaStorageError;
+  const auto expects = [&](kafka::ApiKey api) {
+    if (api == kafka::ApiKey::kFetch) return is_of_leader;
+    return api == kafka::ApiKey::kProduce &&
+           (is_of_leader || error == kRequestTimedOut || error == kNotEnoughReplicas ||
+            error == kNotEnoughReplicasAfterAppend);
+  };
+  return !rule.apis.empty() && std::ranges::all_of(rule.apis, expects);
+}
+
 }  // namespace
+
+absl::Status CheckClusterStep(const chaos::PlanStep& step, const CertificateOptions& options) {
+  using Kind = chaos::PlanStep::Kind;
+  if (step.kind == Kind::kWait) return absl::OkStatus();
+  if (step.kind == Kind::kClock)
+    return absl::InvalidArgumentError("it would delete records that the test has to read back");
+  if (step.kind == Kind::kEvent) {
+    const bool needs_nodes = step.what != "expire" && step.what != "fence";
+    if (needs_nodes && !options.bootstrap.empty() && options.node_program.empty())
+      return absl::InvalidArgumentError("on this cluster it needs --node-program");
+    return absl::OkStatus();
+  }
+  if (step.kind != Kind::kRule)
+    return absl::InvalidArgumentError("it needs an application: give its command after --");
+  if (options.quickstart)
+    return absl::InvalidArgumentError("rules need a proxy, and the quickstart cluster has none");
+  Q_ASSIGN_OR_RETURN(const chaos::Rule rule,
+                     chaos::ParseRule(absl::StrReplaceAll(step.what, {{"{", ""}, {"}", ""}})));
+  if (rule.effect.kind != chaos::Effect::Kind::kError || ExpectsError(rule))
+    return absl::OkStatus();
+  return absl::InvalidArgumentError(
+      "without an application, the test would blame the cluster for this error. It takes "
+      "NOT_LEADER_OR_FOLLOWER and KAFKA_STORAGE_ERROR for produce and fetch, and "
+      "NOT_ENOUGH_REPLICAS and REQUEST_TIMED_OUT for produce");
+}
 
 Failures::Failures(const ChaosControl& control, ClusterAccess brokers,
                    const sim::WorkloadNames& names, sim::LiveWorkload& workload, Random& random)
@@ -67,14 +103,7 @@ std::vector<FailureKind> Failures::OfAnswers() {
 
 std::vector<FailureKind> Failures::OfClients() {
   return {
-      {"A group member expires",
-       [this] {
-         workload_.BeginExpiry();
-         absl::StatusOr<std::string> done =
-             DoChaosEvent(control_, {.name = "expire", .target = names_.group});
-         workload_.EndExpiry();
-         return done;
-       }},
+      Event("A group member expires", "expire", [this] { return names_.group; }),
       Event("A producer is fenced", "fence", [this] { return names_.transactional_id; }),
       {"Topics are created and deleted",
        [this]() -> absl::StatusOr<std::string> {
@@ -111,22 +140,44 @@ std::vector<FailureKind> Failures::OfDisksAndLinks() {
   };
 }
 
-FailureKind Failures::Rule(const std::string& what, const std::string& rule) {
-  return {what, [this, rule]() -> absl::StatusOr<std::string> {
-            const std::string target = absl::StrFormat("/v1/rules?for=%s", kLife);
-            Q_RETURN_IF_ERROR(control_.Ask("POST", target, rule).status());
+FailureKind Failures::Rule(const std::string& what, const std::string& rule,
+                           const std::string& life) {
+  absl::Duration duration;
+  QCHECK(absl::ParseDuration(life, &duration));
+  return {what,
+          [this, rule, life]() -> absl::StatusOr<std::string> {
+            Q_RETURN_IF_ERROR(control_.Ask("POST", "/v1/rules?for=" + life, rule).status());
             return rule;
-          }};
+          },
+          absl::ToChronoMicroseconds(duration)};
+}
+
+absl::StatusOr<std::string> Failures::Do(const ChaosEvent& event) {
+  if (event.name == "expire") workload_.BeginExpiry();
+  absl::StatusOr<std::string> done = DoChaosEvent(control_, event);
+  if (event.name == "expire") workload_.EndExpiry();
+  if (done.ok()) event_end_ = std::max(event_end_, clock_.Now() + event.timing.duration);
+  return done;
 }
 
 FailureKind Failures::Event(const std::string& what, const std::string& event,
                             std::function<std::string()> target, Micros duration) {
-  return {what, [this, event, duration, target = std::move(target)] {
-            absl::StatusOr<std::string> done =
-                DoChaosEvent(control_, {.name = event, .target = target(), .timing = {duration}});
-            if (done.ok()) event_end_ = clock_.Now() + duration;
-            return done;
-          }};
+  return {what,
+          [this, event, duration, target = std::move(target)] {
+            return Do({.name = event, .target = target(), .timing = {duration}});
+          },
+          duration};
+}
+
+FailureKind Failures::OfStep(const chaos::PlanStep& step) {
+  const auto with_names = [this](const std::string& text) {
+    return absl::StrReplaceAll(
+        text, {{"{topic}", names_.records}, {"{group}", names_.group}, {"{client}", "*"}});
+  };
+  if (step.kind == chaos::PlanStep::Kind::kRule)
+    return Rule(step.title, with_names(step.what), step.life);
+  const ChaosEvent event{step.what, with_names(step.target), step.anyway, step.timing};
+  return {step.title, [this, event] { return Do(event); }, step.timing.duration};
 }
 
 std::string Failures::Partition() {
@@ -135,12 +186,8 @@ std::string Failures::Partition() {
 
 absl::StatusOr<bool> Failures::AreOver() {
   if (clock_.Now() < event_end_) return false;
-  if (!control_.quickstart) {
-    Q_ASSIGN_OR_RETURN(const std::string rules, control_.Ask("GET", "/v1/rules"));
-    for (const json& rule : ParseOwnJson(rules).value("rules", json::array())) {
-      if (rule.value("ends_in_ms", int64_t{0}) > 0) return false;
-    }
-  }
+  Q_ASSIGN_OR_RETURN(const bool has_rules, control_.HasLiveRules());
+  if (has_rules) return false;
   // One that was just started answers by what it knew before.
   for (const std::string& broker : SplitList(brokers_.servers())) {
     Q_ASSIGN_OR_RETURN(const bool whole, IsWhole(broker));

@@ -18,7 +18,9 @@
 #include "base/posix/posix_clock.h"
 #include "base/random.h"
 #include "chaos/runner/chaos_control.h"
+#include "chaos/runner/chaos_events.h"
 #include "chaos/workload/live_workload.h"
+#include "cli/chaos/chaos_certificate.h"
 #include "client/blocking/cluster_access.h"
 
 namespace quorate {
@@ -27,7 +29,11 @@ struct FailureKind {
   std::string what;  // a sentence
   // Does it, to whomever chance says; returns what was done. ERRORS: why it cannot be.
   std::function<absl::StatusOr<std::string>()> run;
+  Micros duration{0};  // for which it goes on afterwards
 };
+
+// Whether a test of the cluster itself can take this step of a plan. ERRORS: kInvalidArgument.
+absl::Status CheckClusterStep(const chaos::PlanStep& step, const CertificateOptions& options);
 
 class Failures {
  public:
@@ -40,6 +46,9 @@ class Failures {
   // proxy, so it gets none that alters requests.
   std::vector<FailureKind> Kinds(bool processes, bool own_nodes);
 
+  // REQUIRES: CheckClusterStep accepts it, and it is no wait.
+  FailureKind OfStep(const chaos::PlanStep& step);
+
   // Whether all rules and events have ended, and each broker says that all replicas of the workload
   // are in sync. ERRORS: as AdminClient, and the control's.
   absl::StatusOr<bool> AreOver();
@@ -50,7 +59,9 @@ class Failures {
   std::vector<FailureKind> OfProcesses();
   std::vector<FailureKind> OfDisksAndLinks();
   // A rule of the proxy, for some seconds.
-  FailureKind Rule(const std::string& what, const std::string& rule);
+  FailureKind Rule(const std::string& what, const std::string& rule,
+                   const std::string& life = "3s");
+  absl::StatusOr<std::string> Do(const ChaosEvent& event);
   // An event of `quorate chaos do`.
   FailureKind Event(const std::string& what, const std::string& event,
                     std::function<std::string()> target, Micros duration = Micros(0));

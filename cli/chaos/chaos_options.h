@@ -30,5 +30,6 @@ void RegisterChaosEvents(Command chaos);   // do, clock
 void RegisterChaosVerdict(Command chaos);  // verdict
 void RegisterChaosRun(Command chaos);      // run
 void RegisterChaosSweep(Command chaos);    // sweep
+void RegisterChaosVerify(Command chaos);   // verify
 
 }  // namespace quorate

@@ -18,6 +18,7 @@
 #include "chaos/service/input_pace.h"
 #include "chaos/verdict_json.h"
 #include "cli/chaos/chaos_config.h"
+#include "cli/chaos/chaos_failures.h"
 #include "cli/chaos/chaos_options.h"
 #include "cli/chaos/fault_free_runs.h"
 #include "cli/chaos/plan_run.h"
@@ -78,7 +79,10 @@ absl::StatusOr<std::vector<chaos::PlanStep>> PlanOf(const RunOptions& options) {
           absl::StrFormat("%s: `quorate chaos do` knows no %s", source, Printable(step.what)));
     }
   }
-  if (options.certificate.seed != 0 && options.steps.empty())
+  // A plan that waits has an order that matters.
+  const bool has_waits =
+      std::ranges::count(*plan, chaos::PlanStep::Kind::kWait, &chaos::PlanStep::kind) > 0;
+  if (options.certificate.seed != 0 && options.steps.empty() && !has_waits)
     chaos::Shuffle(options.certificate.seed, &*plan);
   return plan;
 }
@@ -99,12 +103,11 @@ absl::Status CheckRunOptions(const RunOptions& options) {
         "--quickstart is only for testing the cluster itself; an application is tested on a "
         "cluster of its own, so leave the option out");
   }
-  const bool has_more = service.has_inputs() || !service.topics.empty() || !options.plan.empty() ||
-                        !options.steps.empty() || !service.setup.empty() || options.report.wanted();
+  const bool has_more = service.has_inputs() || !service.topics.empty() || !service.setup.empty() ||
+                        !options.report.accept.empty();
   if (!judges_program && has_more) {
     return absl::InvalidArgumentError(
-        "--input, --plan, --setup, --accept and the reports need an application: give its command "
-        "after --");
+        "--input, --topic, --setup and --accept need an application: give its command after --");
   }
   if (!options.plan.empty() && !options.steps.empty())
     return absl::InvalidArgumentError("use either --plan or --step");
@@ -166,6 +169,29 @@ std::optional<int> PrepareInputs(const RunOptions& options) {
   return code;
 }
 
+int TestCluster(RunOptions options, const std::vector<chaos::PlanStep>& plan) {
+  CertificateOptions& cluster = options.certificate;
+  cluster.minutes = options.minutes;
+  cluster.nodes = options.nodes;
+  cluster.output = options.output;
+  if (!options.plan.empty() || !options.steps.empty()) cluster.plan = plan;
+  if (!cluster.plan.empty() && options.has_minutes) {
+    return ReportUsage("not started", absl::InvalidArgumentError(
+                                          "without an application, a plan sets its own pace "
+                                          "with `wait`; leave --minutes out"));
+  }
+  for (const chaos::PlanStep& step : cluster.plan) {
+    const absl::Status fits = CheckClusterStep(step, cluster);
+    if (fits.ok()) continue;
+    return ReportUsage("'" + Printable(step.line) + "'", fits);
+  }
+  cluster.report = options.report;
+  cluster.report.subject = cluster.bootstrap.empty() ? "a local cluster" : cluster.bootstrap;
+  if (const absl::Status writable = cluster.report.Check(); !writable.ok())
+    return ReportError("not started", writable);
+  return RunCertificate(cluster);
+}
+
 int RunUnderChaos(RunOptions options) {
   const absl::StatusOr<std::vector<chaos::PlanStep>> plan = PlanOf(options);
   if (!plan.ok()) return ReportError("no plan", plan.status());
@@ -175,12 +201,8 @@ int RunUnderChaos(RunOptions options) {
   }
   absl::Status usable = CheckRunOptions(options);
   if (!usable.ok()) return ReportUsage("not started", usable);
-  if (!options.service->options.has_application() && !options.attach) {
-    options.certificate.minutes = options.minutes;
-    options.certificate.nodes = options.nodes;
-    options.certificate.output = options.output;
-    return RunCertificate(options.certificate);
-  }
+  if (!options.service->options.has_application() && !options.attach)
+    return TestCluster(std::move(options), *plan);
   usable = options.report.Check();
   if (!usable.ok()) return ReportError("not started", usable);
   options.report.subject =
@@ -231,13 +253,14 @@ void RegisterChaosRun(Command chaos) {
         options->config.empty()
             ? absl::OkStatus()
             : ApplyChaosConfig(options->config, run, "run", &options->service->options);
+    options->has_minutes = run.Get("--minutes").given();
     return applied.ok() ? RunUnderChaos(*options) : ReportUsage("not started", applied);
   });
   run.Footer(
       std::string(kServiceHelp) +
       "With --secure, librdkafka.properties and kafka-python.json are next to "
       "$QUORATE_COMMAND_CONFIG.\n"
-      "The application is restarted when it exits. Inputs, plans and reports need an application.\n"
+      "The application is restarted when it exits. Inputs need an application.\n"
       "Exit code: 0 nothing found, 4 findings, 5 no client connected, or the run could not be "
       "checked.\n"
       "Examples:\n"

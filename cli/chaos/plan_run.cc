@@ -142,7 +142,9 @@ class PlanRunner {
   }
 
   int64_t faults_injected() const {
-    return std::ranges::count(series_.reports(), "", &chaos::StepReport::skipped);
+    return std::ranges::count_if(series_.reports(), [](const chaos::StepReport& step) {
+      return step.skipped.empty() && !step.is_wait;
+    });
   }
 
  private:

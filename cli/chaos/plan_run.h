@@ -28,6 +28,7 @@ struct RunOptions {
   std::string config;
   bool attach = false;
   double minutes = 2;
+  bool has_minutes = false;  // by the user
   double shrink_minutes = 2;
   int nodes = 3;
   CertificateOptions certificate;

@@ -148,7 +148,7 @@ absl::StatusOr<QuickstartRecord> FindQuickstart(std::string_view servers) {
 }
 
 absl::Status InjectQuickstartFault(const QuickstartRecord& quickstart, NodeId node,
-                                   const std::string& fault, bool anyway) {
+                                   const std::string& fault, bool anyway, bool awaits_service) {
   Q_ASSIGN_OR_RETURN(
       const QuickstartNodes before,
       CallSupervisor(quickstart, {{"node", node.value()}, {"fault", fault}, {"anyway", anyway}}));
@@ -159,7 +159,7 @@ absl::Status InjectQuickstartFault(const QuickstartRecord& quickstart, NodeId no
   if (ends_process && before.pids.at(index) != 0)
     Q_RETURN_IF_ERROR(AwaitNodeExit(quickstart, index, before.pids[index]));
   const bool starts_process = fault == "kill" || fault == "restart" || fault == "start";
-  return starts_process ? AwaitNodeService(quickstart, node) : absl::OkStatus();
+  return starts_process && awaits_service ? AwaitNodeService(quickstart, node) : absl::OkStatus();
 }
 
 absl::StatusOr<std::vector<int32_t>> WithheldQuickstartNodes(const QuickstartRecord& quickstart) {

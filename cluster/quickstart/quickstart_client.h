@@ -25,7 +25,8 @@ absl::StatusOr<QuickstartRecord> FindQuickstart(std::string_view servers);
 // Injects a fault by its name in LocalCluster::Order. ENSURES: a process that it ends has exited.
 // ERRORS: as LocalCluster::Order; kUnavailable if the cluster has ended; kDeadlineExceeded.
 absl::Status InjectQuickstartFault(const QuickstartRecord& quickstart, NodeId node,
-                                   const std::string& fault, bool anyway);
+                                   const std::string& fault, bool anyway,
+                                   bool awaits_service = true);
 
 // The nodes that stay down or paused until a command brings them back. ERRORS: as above.
 absl::StatusOr<std::vector<int32_t>> WithheldQuickstartNodes(const QuickstartRecord& quickstart);

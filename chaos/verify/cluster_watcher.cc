@@ -1,0 +1,138 @@
+#include "chaos/verify/cluster_watcher.h"
+
+#include <algorithm>
+#include <chrono>
+#include <ranges>
+#include <utility>
+
+#include "absl/strings/str_format.h"
+
+namespace quorate::verify {
+namespace {
+
+constexpr int16_t kWatchMetadataVersion = 9;
+constexpr Micros kLeastPollPause = Millis(100);
+constexpr Micros kPollPausePerBroker = Millis(30);
+// A new connection needs several round trips for TLS and SASL.
+constexpr Micros kSilentAfter = std::chrono::seconds(3);
+constexpr Micros kStallCheckPause = Millis(20);
+constexpr Micros kLeastStall = Millis(100);
+constexpr size_t kMaxStalls = 10'000;
+
+}  // namespace
+
+ClusterWatcher::ClusterWatcher(const ProbeGround& ground, std::vector<Endpoint> bootstrap,
+                               const std::vector<std::string>& topics,
+                               std::vector<PartitionName> recorded)
+    : ground_(ground), bootstrap_(std::move(bootstrap)), timeline_(std::move(recorded)) {
+  QCHECK(!bootstrap_.empty());
+  request_.allow_auto_topic_creation = false;
+  request_.topics.emplace();
+  for (const std::string& topic : topics) request_.topics->emplace_back().name = topic;
+}
+
+void ClusterWatcher::Start() {
+  sources_.emplace(kNoBroker, Source{ProbeLink(ground_)});
+  Ask(kNoBroker);
+  CheckForStall(ground_.loop.Now(), ground_.loop.clock().WallNow());
+}
+
+void ClusterWatcher::Begin() {
+  time_ = {ground_.loop.Now(), ground_.loop.clock().WallNow()};
+  timeline_.Begin(time_.begin);
+  stalls_.clear();
+}
+
+void ClusterWatcher::Ask(int32_t id) {
+  const auto responds = [](const auto& broker) { return !broker.second.failure.has_value(); };
+  if (id == kNoBroker && std::ranges::any_of(timeline_.brokers(), responds)) return AskLater(id);
+  const Endpoint address = id == kNoBroker ? bootstrap_[turn_++ % bootstrap_.size()]
+                                           : timeline_.brokers().at(id).address;
+  const auto done = [this, id, asked = ground_.loop.Now()](
+                        const absl::StatusOr<kafka::MetadataResponse>& response) {
+    OnResponse(id, asked, response);
+  };
+  sources_.at(id).link.Call(address, kWatchMetadataVersion, request_, done, kSilentAfter);
+}
+
+void ClusterWatcher::OnResponse(int32_t id, MonoTime asked,
+                                const absl::StatusOr<kafka::MetadataResponse>& response) {
+  Source& source = sources_.at(id);
+  const bool is_silent = absl::IsDeadlineExceeded(response.status());
+  // Brokers also close the connections of expired SASL sessions.
+  if (!response.ok() && !is_silent && !source.link.is_fresh()) return Ask(id);
+  source.failure = std::string(response.status().message());
+  if (response.ok()) {
+    timeline_.OnMetadata(id, *response, ground_.loop.Now());
+  } else if (id != kNoBroker && !is_silent) {
+    timeline_.OnFailure(id, ClusterEvent::Kind::kUnreachable, ground_.loop.Now());
+  } else if (id != kNoBroker) {
+    // After our own stall, a timer can run before a response that has long been waiting.
+    const bool was_stalled = (!stalls_.empty() && stalls_.back().end > asked) ||
+                             ground_.loop.Now() - asked > kSilentAfter + kLeastStall;
+    if (!was_stalled)
+      timeline_.OnFailure(id, ClusterEvent::Kind::kSilent, std::max(asked, time_.begin));
+  }
+  AskLater(id);
+  for (const int32_t broker : std::views::keys(timeline_.brokers())) {
+    if (sources_.try_emplace(broker, Source{ProbeLink(ground_)}).second) Ask(broker);
+  }
+}
+
+void ClusterWatcher::AskLater(int32_t id) {
+  const Micros pause = kPollPausePerBroker * std::ssize(timeline_.brokers());
+  ground_.loop.RunAfter(std::max(pause, kLeastPollPause), [this, id] { Ask(id); });
+}
+
+void ClusterWatcher::CheckForStall(MonoTime last, WallMillis last_wall_ms) {
+  const MonoTime now = ground_.loop.Now();
+  const WallMillis wall_ms = ground_.loop.clock().WallNow();
+  // The monotonic clock stands still while a laptop is suspended.
+  const Micros late =
+      std::max<Micros>(now - last, Millis(wall_ms - last_wall_ms)) - kStallCheckPause;
+  if (late >= kLeastStall) {
+    const Span stall{now - late, now};
+    const auto length = [](const Span& span) { return span.end - span.begin; };
+    if (stalls_.size() == kMaxStalls) stalls_.erase(std::ranges::min_element(stalls_, {}, length));
+    stalls_.push_back(stall);
+  }
+  ground_.loop.RunAfter(kStallCheckPause, [this, now, wall_ms] { CheckForStall(now, wall_ms); });
+}
+
+std::optional<ClusterWatcher::Leader> ClusterWatcher::LeaderOf(
+    const PartitionName& partition) const {
+  const ClusterTimeline::Partition* const known = timeline_.Find(partition);
+  if (known == nullptr) return std::nullopt;
+  const auto broker = timeline_.brokers().find(known->leader);
+  if (broker == timeline_.brokers().end()) return std::nullopt;
+  return Leader{broker->first, broker->second.address};
+}
+
+Endpoint ClusterWatcher::AnyBroker() {
+  std::vector<Endpoint> responding;
+  for (const auto& [id, broker] : timeline_.brokers()) {
+    if (broker.is_listed && !broker.failure.has_value()) responding.push_back(broker.address);
+  }
+  const std::vector<Endpoint>& choice = responding.empty() ? bootstrap_ : responding;
+  return choice[turn_++ % choice.size()];
+}
+
+std::string ClusterWatcher::NotResponding() const {
+  if (timeline_.brokers().empty()) return "no metadata: " + sources_.at(kNoBroker).failure;
+  for (const auto& [id, broker] : timeline_.brokers()) {
+    const std::string& failure = sources_.at(id).failure;
+    if (!broker.is_listed || failure.empty()) continue;
+    return absl::StrFormat("broker %d, which advertises %s, does not respond: %s", id,
+                           broker.address.ToString(), failure);
+  }
+  return "";
+}
+
+void ClusterWatcher::Describe(Observation* observation) const {
+  observation->time = time_;
+  observation->end = ground_.loop.Now();
+  observation->stalls = stalls_;
+  timeline_.Describe(observation);
+}
+
+}  // namespace quorate::verify

@@ -1,0 +1,74 @@
+// chaos/verify/cluster_watcher.h
+//
+// ClusterWatcher keeps a ClusterTimeline up to date. It asks each broker for metadata over a
+// connection of its own, about 30 times a second in total, and the bootstrap servers while no
+// broker responds. It also notices when its own process stalls.
+//
+// Thread-compatible: owned by one loop, which stops before it is destroyed.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "chaos/verify/cluster_timeline.h"
+#include "chaos/verify/probe_link.h"
+
+namespace quorate::verify {
+
+// See the top of this file.
+class ClusterWatcher {
+ public:
+  // A partition's leader.
+  struct Leader {
+    int32_t id = kNoBroker;
+    Endpoint address;
+    bool operator==(const Leader&) const = default;
+  };
+
+  // It follows `topics`, and records the changes of `recorded`. `ground` outlives it.
+  ClusterWatcher(const ProbeGround& ground, std::vector<Endpoint> bootstrap,
+                 const std::vector<std::string>& topics, std::vector<PartitionName> recorded);
+
+  void Start();
+  // The test begins now; earlier events and stalls are forgotten.
+  void Begin();
+
+  std::optional<Leader> LeaderOf(const PartitionName& partition) const;
+  // Another one at each call, if several respond.
+  Endpoint AnyBroker();
+  const ClusterTimeline& timeline() const { return timeline_; }
+  const TimeBase& time() const { return time_; }
+  // Which listed broker has not responded to its last request, and why; empty if all have.
+  std::string NotResponding() const;
+
+  // Fills in the times, the stalls, and what ClusterTimeline::Describe does.
+  void Describe(Observation* observation) const;
+
+ private:
+  // The connection to one broker, or with kNoBroker to the bootstrap servers.
+  struct Source {
+    ProbeLink link;
+    std::string failure = "no response yet";
+  };
+
+  void Ask(int32_t id);
+  void OnResponse(int32_t id, MonoTime asked,
+                  const absl::StatusOr<kafka::MetadataResponse>& response);
+  void AskLater(int32_t id);
+  void CheckForStall(MonoTime last, WallMillis last_wall_ms);
+
+  const ProbeGround& ground_;
+  const std::vector<Endpoint> bootstrap_;
+  kafka::MetadataRequest request_;
+  ClusterTimeline timeline_;
+  std::map<int32_t, Source> sources_;
+  size_t turn_ = 0;
+  TimeBase time_;
+  std::vector<Span> stalls_;
+};
+
+}  // namespace quorate::verify

@@ -1,0 +1,103 @@
+#include "chaos/verify/conclusion.h"
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <utility>
+
+#include "absl/strings/str_format.h"
+#include "base/printable.h"
+#include "chaos/verify/absence.h"
+
+namespace quorate::verify {
+namespace {
+
+// A longer stall could hide a gap, or be taken for one.
+constexpr Micros kStallThatCounts = std::chrono::seconds(1);
+
+void Decide(Conclusion* conclusion) {
+  const Observation& observation = conclusion->observation;
+  conclusion->outcome = observation.violations.total() > 0 ? chaos::TestOutcome::kFailed
+                        : observation.undecided.empty()    ? chaos::TestOutcome::kPassed
+                                                           : chaos::TestOutcome::kInconclusive;
+}
+
+int64_t DeparturesIn(const Observation& observation) {
+  return std::ranges::count_if(AbsencesIn(observation), &Absence::has_left);
+}
+
+int64_t LeaderMovesIn(const Observation& observation) {
+  return std::ranges::count(observation.events, ClusterEvent::Kind::kLeaderMoved,
+                            &ClusterEvent::kind);
+}
+
+}  // namespace
+
+const char* KindName(Violation::Kind kind) {
+  constexpr std::array<const char*, kViolationKinds> kNames = {
+      "lost",     "duplicated", "reordered", "offset-went-back", "broken-transaction",
+      "long-gap", "other"};
+  return kNames.at(static_cast<size_t>(kind));
+}
+
+const char* KindText(Violation::Kind kind) {
+  constexpr std::array<const char*, kViolationKinds> kTexts = {"lost",
+                                                               "duplicated",
+                                                               "reordered",
+                                                               "offsets that went back",
+                                                               "broken transactions",
+                                                               "gaps over --max-gap",
+                                                               "violations"};
+  return kTexts.at(static_cast<size_t>(kind));
+}
+
+Micros Conclusion::LongestGap() const {
+  Micros longest{0};
+  for (const ExplainedGap& gap : gaps) longest = std::max(longest, gap.length);
+  return longest;
+}
+
+std::string Conclusion::Summary() const {
+  const Figures& figures = observation.figures;
+  const std::string stall = gaps.empty() ? "no gap" : "longest gap " + SecondsText(LongestGap());
+  return absl::StrFormat("%s, %s; %s, %s; %s written, %s and %s committed",
+                         Counted(observation.violations.total(), "violation"), stall,
+                         Counted(DeparturesIn(observation), "broker departure"),
+                         Counted(LeaderMovesIn(observation), "leader change"),
+                         Counted(figures.written, "record"), Counted(figures.commits, "offset"),
+                         Counted(figures.transactions, "transaction"));
+}
+
+Conclusion Conclude(Observation observation) {
+  Conclusion conclusion{.observation = std::move(observation), .gaps = {}};
+  conclusion.gaps = ExplainGaps(conclusion.observation);
+  Decide(&conclusion);
+  return conclusion;
+}
+
+Conclusion ConcludeMaintenance(Observation observation, std::optional<Micros> max_gap) {
+  Conclusion conclusion = Conclude(std::move(observation));
+  Observation& seen = conclusion.observation;
+  if (max_gap.has_value()) seen.checked.insert(Violation::Kind::kLongGap);
+  for (const ExplainedGap& gap : conclusion.gaps) {
+    if (!max_gap.has_value() || gap.length - gap.stalled <= *max_gap) continue;
+    seen.violations.Add(
+        {.kind = Violation::Kind::kLongGap,
+         .text = absl::StrFormat("%s stalled for %s from %s, longer than --max-gap: %s",
+                                 gap.KindText(), SecondsText(gap.length), seen.time.Text(gap.begin),
+                                 gap.Explanation())});
+  }
+  if (DeparturesIn(seen) + LeaderMovesIn(seen) == 0)
+    seen.undecided.emplace_back("no broker left and no leader moved, so no failover was tested");
+  const auto length = [](const Span& span) { return span.end - span.begin; };
+  const auto longest = std::ranges::max_element(seen.stalls, {}, length);
+  if (longest != seen.stalls.end() && length(*longest) >= kStallThatCounts) {
+    seen.undecided.push_back(absl::StrFormat("this test itself stalled for %s from %s",
+                                             SecondsText(length(*longest)),
+                                             seen.time.Text(longest->begin)));
+  }
+  Decide(&conclusion);
+  return conclusion;
+}
+
+}  // namespace quorate::verify

@@ -1,0 +1,65 @@
+#include "chaos/verify/gap_log.h"
+
+#include <algorithm>
+#include <functional>
+
+namespace quorate::verify {
+namespace {
+
+constexpr size_t kMaxErrorsOfGap = 8;
+
+}  // namespace
+
+void GapLog::Begin(MonoTime now, Micros least) {
+  begin_ = now;
+  least_ = least;
+}
+
+void GapLog::Await(const Key& key, MonoTime now) {
+  waiting_.try_emplace(key, PartitionGap{key.first, key.second, now});
+}
+
+void GapLog::OnError(const Key& key, std::string error) {
+  const auto gap = waiting_.find(key);
+  if (gap != waiting_.end() && gap->second.errors.size() < kMaxErrorsOfGap)
+    gap->second.errors.insert(std::move(error));
+}
+
+bool GapLog::Measure(MonoTime now, PartitionGap* gap) const {
+  if (now < begin_ || gap->begin >= end_) return false;
+  gap->begin = std::max(gap->begin, begin_);
+  gap->length = now - gap->begin;
+  return gap->length >= least_;
+}
+
+void GapLog::OnProgress(const Key& key, MonoTime now) {
+  auto gap = waiting_.extract(key);
+  if (gap.empty() || !Measure(now, &gap.mapped())) return;
+  longest_ = std::max(longest_, gap.mapped().length);
+  if (gaps_.size() == kMaxGaps) {
+    std::ranges::sort(gaps_, std::greater(), &PartitionGap::length);
+    gaps_.resize(kMaxGaps / 2);
+    omitted_ += kMaxGaps / 2;
+  }
+  gaps_.push_back(std::move(gap.mapped()));
+}
+
+Micros GapLog::Longest(MonoTime now) const {
+  Micros longest = longest_;
+  for (auto [key, gap] : waiting_) {
+    if (Measure(now, &gap)) longest = std::max(longest, gap.length);
+  }
+  return longest;
+}
+
+void GapLog::Describe(MonoTime now, Observation* observation) const {
+  observation->least_gap = least_;
+  observation->gaps = gaps_;
+  observation->omitted_gaps = omitted_;
+  for (auto [key, gap] : waiting_) {
+    gap.is_open = true;
+    if (Measure(now, &gap)) observation->gaps.push_back(gap);
+  }
+}
+
+}  // namespace quorate::verify

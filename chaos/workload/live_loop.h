@@ -1,0 +1,54 @@
+// chaos/workload/live_loop.h
+//
+// LiveLoop is a thread for clients, with an event loop and a network whose connections have passed
+// TLS and SASL.
+//
+// Composition root code. Made, used and destroyed by one other thread.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "base/posix/loop_thread.h"
+#include "base/posix/posix_blocking_pool.h"
+#include "base/posix/posix_clock.h"
+#include "base/posix/posix_network.h"
+#include "chaos/workload/loop_waiter.h"
+#include "client/login_network.h"
+#include "security/login/password.h"
+#include "security/tls/tls_context.h"
+
+namespace quorate::sim {
+
+// How the clients come into a protected cluster.
+struct WorkloadAccess {
+  std::shared_ptr<const TlsContext> tls;  // of a client; null: they speak no TLS
+  std::optional<SaslCredentials> login;
+};
+
+// The loop runs from the construction on. Call Stop before destroying what belongs to it.
+class LiveLoop {
+ public:
+  LiveLoop(const std::string& name, const WorkloadAccess& access);
+  ~LiveLoop() { Stop(); }
+
+  void Stop() { thread_.StopAndJoin(); }
+
+  EventLoop& loop() { return *thread_.loop(); }
+  Network& network() { return *top_; }
+  LoopWaiter& waiter() { return waiter_; }
+
+ private:
+  PosixClock clock_;
+  LoopThread thread_;
+  PosixBlockingPool pool_;  // looks up names
+  PosixNetwork network_;
+  OpenSslSecretSource secrets_;
+  std::unique_ptr<Network> tls_;    // over network_; may be null
+  std::unique_ptr<Network> login_;  // over both; may be null
+  Network* top_ = &network_;
+  LoopWaiter waiter_;
+};
+
+}  // namespace quorate::sim

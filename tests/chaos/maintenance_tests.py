@@ -1,0 +1,242 @@
+"""`quorate chaos verify` on Apache Kafka and Quorate: true causes, exact losses, no false alarm.
+
+With -s, it prints the gaps.
+"""
+import contextlib
+import datetime
+import pathlib
+import re
+import shutil
+import signal
+import subprocess
+import sys
+import threading
+import time
+
+import pytest
+from confluent_kafka import Consumer, Producer, TopicPartition
+
+from harness import kafka_wire
+from harness.command import BINARY
+from harness.kafka_peer import KafkaCluster
+from harness.maintenance import (
+    PATIENCE,
+    Verified,
+    await_in_sync,
+    partitions_of,
+    restart_each,
+    stop_node,
+)
+from harness.quorate_peer import QuorateCluster
+from harness.relay import RelayedCluster
+from harness.wait import eventually
+
+pytestmark = pytest.mark.slow
+KAFKAS = [pytest.param(version, marks=pytest.mark.kafka_peer)
+          for version in ("3.3.2", "3.9.1", "4.4.0")]
+TOLERANCE_S = 0.2
+# Fewer partitions to move and to recover, on a small machine.
+SMALL = {"offsets.topic.num.partitions": 6, "transaction.state.log.num.partitions": 6}
+
+
+def three_nodes(version):
+    if version == "quorate":
+        return QuorateCluster(BINARY, 3)
+    return KafkaCluster(3, version=version, extra=SMALL)
+
+
+def span_of(gap):
+    begin = datetime.datetime.fromisoformat(gap["time"]).timestamp()
+    return begin, begin + gap["duration_ms"] / 1000
+
+
+class StockProducer:
+    """librdkafka writes to the test's own partitions, and measures gaps as the test defines them.
+
+    By default its pauses grow to seconds, and it looks for a new leader only once a second. With
+    short pauses, it measures the cluster and not its own timers.
+    """
+
+    def __init__(self, bootstrap, topic):
+        self.topic, self.gaps, self.last = topic, [], {}
+        self.producer = Producer({
+            "bootstrap.servers": bootstrap, "enable.idempotence": True, "linger.ms": 0,
+            "retry.backoff.ms": 50, "retry.backoff.max.ms": 50, "reconnect.backoff.ms": 50,
+            "reconnect.backoff.max.ms": 50, "topic.metadata.refresh.interval.ms": 100,
+            "metadata.max.age.ms": 900_000, "log_level": 0})
+        self.stopping = threading.Event()
+        self.thread = threading.Thread(target=self._write)
+
+    def _note(self, error, message):
+        assert error is None, error
+        now, sent = time.time(), float(message.value())
+        since = max(sent, self.last.get(message.partition(), sent))
+        self.last[message.partition()] = now
+        if now - since >= 0.1:
+            self.gaps.append((message.partition(), since, now))
+
+    def _write(self):
+        while not self.stopping.is_set():
+            for partition in range(3):
+                self.producer.produce(self.topic, str(time.time()), partition=partition,
+                                      on_delivery=self._note)
+            due = time.time() + 0.02
+            while (left := due - time.time()) > 0:
+                self.producer.poll(left)
+
+    def __enter__(self):
+        self.thread.start()
+        eventually(lambda: len(self.last) == 3, "the stock producer does not write", PATIENCE)
+        self.gaps.clear()
+        return self
+
+    def __exit__(self, *_):
+        self.stopping.set()
+        self.thread.join()
+        assert self.producer.flush(PATIENCE) == 0
+
+    def longest(self, begin, end):
+        return max((until - since for _, since, until in self.gaps
+                    if since < end and until > begin), default=0)
+
+
+@pytest.mark.parametrize("version", ["quorate", *KAFKAS])
+@pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGKILL], ids=["stop", "kill"])
+def test_a_rolling_restart_passes_with_the_gaps_of_a_stock_producer(version, number):
+    with three_nodes(version) as cluster:
+        controllers = ",".join(node.controller_address for node in cluster.nodes)
+        named = () if version == "quorate" else ("--bootstrap-controller", controllers)
+        with (Verified(cluster.bootstrap, *named) as run,
+              StockProducer(cluster.bootstrap, run.topic) as stock):
+            times = restart_each(cluster, run.topic, number)
+    for gap in run.report["gaps"]:
+        print(gap["time"], gap["kind"], gap["duration_ms"], gap["partitions"], gap["text"],
+              gap["errors"], gap["metadata_offset"])
+    run.check_passed()
+    assert all(event["metadata_offset"] for event in run.report["events"]
+               if event["kind"] == "leader-moved" and event["broker"]), run.report["events"]
+    for gap in run.report["gaps"]:
+        begin, end = span_of(gap)
+        if gap["cause"] in ("leader-left", "follower-left"):
+            stopped, in_sync = times[gap["broker"]]
+            assert stopped - 1 < end and begin < in_sync + 1, gap
+        # JVMs that start on two cores make the others slow, but not for this long.
+        assert gap["cause"] != "slow" or gap["duration_ms"] < 3000, gap
+    for broker, (stopped, in_sync) in times.items():
+        ours = max((gap["duration_ms"] / 1000 for gap in run.gaps()
+                    if span_of(gap)[0] < in_sync and span_of(gap)[1] > stopped), default=0)
+        theirs = stock.longest(stopped, in_sync)
+        print(f"{version}, broker {broker}: longest gap {ours:.2f} s, librdkafka {theirs:.2f} s")
+        assert abs(ours - theirs) <= TOLERANCE_S
+
+
+def values_of(bootstrap, topic, partition):
+    consumer = Consumer({"bootstrap.servers": bootstrap, "group.id": "reader", "log_level": 0,
+                         "enable.partition.eof": True, "enable.auto.commit": False})
+    with contextlib.closing(consumer):
+        consumer.assign([TopicPartition(topic, partition, -2)])
+        values = []
+        while not (message := consumer.poll(PATIENCE)).error():
+            values.append(message.value())
+    return numbers_in(b" ".join(values))
+
+
+def numbers_in(data):
+    return {int(number) for number in re.findall(rb"record (\d+) of ", data)}
+
+
+@pytest.mark.kafka_peer
+@pytest.mark.parametrize("setup", ["unclean-election", "wiped-leader"])
+def test_the_records_that_kafka_loses_are_named_exactly(setup):
+    configs = [("min.insync.replicas", "1"),
+               ("unclean.leader.election.enable", str(setup == "unclean-election").lower())]
+    with three_nodes("3.9.1") as cluster:
+        kafka_wire.create_topic(cluster.addresses[0], "orders", 1, 2, configs)
+        await_in_sync(cluster, "orders", replicas=2)
+        with Verified(cluster.bootstrap, "--like", "orders") as run:
+            first, isr = partitions_of(cluster.nodes[0], run.topic)[0]
+            leader, follower = (cluster.nodes[number - 1] for number in (first, *isr - {first}))
+            stop_node(follower)
+            shared = len(values_of(leader.address, run.topic, 0))
+            eventually(lambda: len(values_of(leader.address, run.topic, 0)) > shared + 50,
+                       "the leader does not go on alone", PATIENCE)
+            served = values_of(leader.address, run.topic, 0)
+            stop_node(leader, signal.SIGKILL)
+            stored = numbers_in(b"".join(path.read_bytes()
+                                         for path in leader.data_dir.glob(f"{run.topic}-0/*.log")))
+            if setup == "wiped-leader":
+                for path in leader.data_dir.glob(f"{run.topic}-[0-9]"):
+                    shutil.rmtree(path)
+            else:
+                cluster._launch(follower)
+                eventually(lambda: partitions_of(follower, run.topic).get(0, [-1])[0]
+                           == follower.node_id, "there is no unclean election", PATIENCE)
+            cluster.launch()
+            await_in_sync(cluster, run.topic, replicas=2)
+        kept = values_of(cluster.bootstrap, run.topic, 0)
+    lost = [one for one in run.report["violations"] if one["kind"] == "lost"]
+    print(*(one["text"] for one in lost), sep="\n")
+    named = {one["first_number"] + i for one in lost if one["partition"] == 0
+             for i in range(one["count"])}
+    assert run.code == 4 and served - kept and served - kept <= named <= stored - kept
+    # Only the last batch can have been stored without a response or a reader.
+    unnamed = stored - kept - named
+    assert len(unnamed) <= 50 and all(one > max(named) for one in unnamed)
+
+
+@contextlib.contextmanager
+def busy_loops(count):
+    loops = [subprocess.Popen([sys.executable, "-c", "while True: pass"]) for _ in range(count)]
+    try:
+        yield
+    finally:
+        for loop in loops:
+            loop.kill()
+            loop.wait()
+
+
+@pytest.mark.parametrize("version, round_trip, loops, runs", [
+    ("quorate", 0, 0, 3), ("quorate", 0.1, 0, 4), ("quorate", 0, 2, 4), ("quorate", 0.1, 2, 3),
+    pytest.param("4.4.0", 0, 0, 3, marks=pytest.mark.kafka_peer),
+    pytest.param("4.4.0", 0, 2, 3, marks=pytest.mark.kafka_peer)])
+def test_a_healthy_cluster_is_never_accused(version, round_trip, loops, runs, short):
+    cluster = (RelayedCluster(BINARY, 3, round_trip=round_trip) if round_trip
+               else three_nodes(version))
+    with cluster, busy_loops(loops):
+        for _ in range(1 if short else runs):
+            with Verified(cluster.bootstrap) as run:
+                if version == "quorate":
+                    restart_each(cluster, run.topic, signal.SIGKILL)
+            assert (run.report["violations"], run.report["not_checked"]) == ([], []), run.said
+            assert run.code == (0 if version == "quorate" else 5), run.report["inconclusive"]
+
+
+def test_memory_stays_flat_over_ten_million_records(short):
+    records, rate = (1_000_000 if short else 10_000_000), 100_000
+
+    def peak_kb():
+        status = pathlib.Path(f"/proc/{run.process.pid}/status").read_text()
+        return int(re.search(r"VmHWM:\s+(\d+)", status)[1])
+
+    def await_records(count):
+        def written():
+            return sum(path.stat().st_size for path in node.data_dir.glob(f"{run.topic}-0/*.log"))
+        eventually(lambda: written() > 90 * count, "the load is too slow", 10 * records / rate)
+
+    with QuorateCluster(BINARY, 1) as cluster:
+        (node,) = cluster.nodes
+        with Verified(cluster.bootstrap, "--rate", rate) as run:
+            await_records(records // 10)
+            early = peak_kb()
+            await_records(records)
+            cluster.restart()
+            run.process.stdin.close()
+            run.process.stdin = None
+            late = early
+            with contextlib.suppress(FileNotFoundError, TypeError):
+                while run.process.poll() is None:
+                    late = peak_kb()
+                    time.sleep(0.05)
+    print(f"{run.report['records_written']} records: {early} kB at a tenth, {late} kB at the end")
+    run.check_passed()
+    assert run.report["records_written"] >= 0.95 * records and late - early < 10_000

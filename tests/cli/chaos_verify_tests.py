@@ -1,0 +1,264 @@
+"""`quorate chaos verify` on Quorate. tests/chaos/maintenance_tests.py has Apache Kafka."""
+import json
+import os
+import pathlib
+import pty
+import signal
+import subprocess
+from xml.etree import ElementTree
+
+import pytest
+
+from harness.command import BINARY, quorate
+from harness.fixture import create, produce_lines
+from harness.maintenance import Verified, await_in_sync, restart_each, stop_node
+from harness.quorate_peer import QuorateCluster
+from harness.relay import KAFKA_2_3, TRANSACTION_KEYS, RelayedCluster
+from harness.security.secured import Entrance
+from harness.wait import eventually
+
+pytestmark = pytest.mark.quick_disk
+
+
+def verify(node, *arguments):
+    return quorate("chaos", "verify", "--bootstrap-server", node.address, *arguments, timeout=90)
+
+
+def listed(address, what):
+    code, out, err = quorate(what, "list", "--bootstrap-server", address)
+    assert code == 0, err
+    return out
+
+
+def test_a_rolling_restart_passes_and_leaves_reports_but_no_topics(tmp_path):
+    page, junit, plan = (tmp_path / name for name in ("page.html", "junit.xml", "plan"))
+    with QuorateCluster(BINARY, 3) as cluster:
+        create(cluster.nodes[0], "orders", "--replication-factor", "3", "-c",
+               "min.insync.replicas=3", "-c", "retention.ms=1000")
+        with Verified(cluster.bootstrap, "--like", "orders", "--report", page, "--junit", junit,
+                      "--record", plan) as run:
+            restart_each(cluster, run.topic)
+        run.check_passed()
+        assert "replication factor 3, min.insync.replicas=3," in run.said
+        # With all three replicas needed, each restart stops all writes.
+        assert {gap["broker"] for gap in run.gaps(at_least_ms=400)} == {1, 2, 3}, run.gaps()
+        moves = [event for event in run.report["events"] if event["kind"] == "leader-moved"]
+        log = quorate("metadata", "log", "--type", "partition_change", "-o", "json",
+                      "--bootstrap-server", cluster.bootstrap)[1]
+        records = {one["index"]: one["record"] for one in map(json.loads, log.splitlines())}
+        assert moves
+        for move in moves:
+            record = records[move["metadata_offset"]]
+            assert (record["partition"], record["leader"]) == (move["partition"],
+                                                               move["broker"] or -1)
+        assert "quorate-verify" not in listed(cluster.bootstrap, "topic")
+        assert "quorate-verify" not in listed(cluster.bootstrap, "group")
+    assert all(f"Broker {number}</span>" in page.read_text() for number in (1, 2, 3))
+    suite = ElementTree.parse(junit).getroot()
+    assert (suite.get("tests"), suite.get("failures"), suite.get("errors")) == ("6", "0", "0")
+    assert plan.read_text().count(" --for ") == 3
+    assert quorate("chaos", "run", "--plan", plan, "--print-plan")[0] == 0
+
+
+def test_a_loss_is_named_with_a_command_that_shows_it(fixture):
+    node = fixture.node().start()
+    with Verified(node.address) as run:
+        stop_node(node)
+        saved = pathlib.Path(fixture.directory, "saved")
+        subprocess.run(["cp", "-a", node.data, saved], check=True)
+        node.start()
+        before = len(read(node, run.topic))
+        eventually(lambda: len(read(node, run.topic)) > before + 20, "nothing is written")
+        eventually(lambda: committed(node, run.topic) > before + 20, "nothing is committed")
+        seen = read(node, run.topic)
+        stop_node(node)
+        subprocess.run(["rm", "-r", node.data], check=True)
+        saved.rename(node.data)
+        node.start()
+    assert (run.code, run.report["verdict"]) == (4, "failed"), run.said
+    lost = [one for one in run.report["violations"] if one["kind"] == "lost"]
+    named = {f"record {one['first_number'] + i} of {run.topic}"
+             for one in lost for i in range(one["count"])}
+    kept = set(read(node, run.topic))
+    assert named >= set(seen) - kept and not named & kept
+    assert run.report["counts"]["offset-went-back"] == 1
+    shown = subprocess.run(lost[0]["check"].replace("quorate", BINARY, 1), shell=True,
+                           capture_output=True, text=True)
+    assert shown.stdout == "0\n" and "error" not in shown.stderr, shown
+    assert run.topic in run.report["kept_topics"]
+
+
+def read(node, topic):
+    return quorate("consume", topic, "--from-beginning", "--exit-at-end", "--bootstrap-server",
+                   node.address)[1].splitlines()
+
+
+def committed(node, name):
+    out = quorate("group", "describe", f"{name}-0", "-o", "json", "--bootstrap-server",
+                  node.address)[1]
+    return max((one["committed_offset"] for group in json.loads(out or "{}").get("groups", ())
+                for one in group["partitions"]), default=-1)
+
+
+def test_it_is_not_green_without_a_failover_or_with_a_failed_command(fixture):
+    node = fixture.node().start()
+    code, out, _ = verify(node, "--", "sh", "-c", "echo own output; exit 3")
+    assert code == 5 and out.startswith("own output\n"), out
+    assert "no broker left" in out and "failed with exit code 3" in out
+    assert out.splitlines()[-1].startswith("INCONCLUSIVE: 0 violations")
+
+
+def test_the_command_does_not_run_if_the_test_cannot(fixture, tmp_path):
+    node = fixture.node().start()
+    create(node, "orders")
+    produce_lines(node, "orders", ["real"])
+    command = ("--", "touch", tmp_path / "ran")
+    for arguments, reason in ((("--topic", "orders", *command), "needs an empty topic"),
+                              (("--like", "absent", *command), "--like absent"),
+                              (("--report", "/absent/page", *command), "/absent"),
+                              (("--", "./absent.sh"), "there is no command")):
+        code, _, err = verify(node, *arguments)
+        assert code == 1 and reason in err, err
+    assert not (tmp_path / "ran").exists()
+    assert "quorate-verify" not in listed(node.address, "topic")
+
+
+def test_ctrl_c_gives_a_verdict_and_a_long_gap_fails(fixture):
+    node = fixture.node().start()
+    terminal, its_end = pty.openpty()
+    with subprocess.Popen([BINARY, "chaos", "verify", "--bootstrap-server", node.address,
+                           "--max-gap", "100ms"], stdout=subprocess.PIPE, stderr=its_end, text=True,
+                          env=os.environ | {"TERM": "xterm"}) as process:
+        shown = b""
+
+        def await_text(text):
+            nonlocal shown
+            while text not in shown:
+                shown += os.read(terminal, 4096)
+            shown = shown.split(text, 1)[1]
+
+        await_text(b"1 of 1 brokers up")
+        node.kill()
+        await_text(b"0 of 1 brokers up")
+        await_text(b"longest 0.")
+        node.start()
+        await_text(b"broker 1 responds again")
+        process.send_signal(signal.SIGINT)
+        await_text(b"\033[r")  # The terminal has all its rows again.
+        out = process.communicate(timeout=60)[0]
+    assert process.returncode == 4 and "violation: long-gap" in out, out
+    assert "the leader, broker 1, left at" in out
+    assert "quorate-verify" not in listed(node.address, "topic"), "a gap needs no evidence"
+
+
+def test_it_leaves_the_command_running_and_admits_its_own_stall(fixture):
+    node = fixture.node().start()
+    with Verified(node.address) as run:
+        run.process.send_signal(signal.SIGSTOP)
+        node.stop()
+        node.start()
+        with pytest.raises(subprocess.TimeoutExpired):
+            run.process.wait(1.2)
+        run.process.send_signal(signal.SIGCONT)
+        run.process.send_signal(signal.SIGTERM)
+        run.process.wait(60)
+        run.process.stdin.write("still here\n")
+    assert run.code == 5 and run.said.endswith("still here\n"), run.said
+    reasons = " ".join(run.report["inconclusive"])
+    assert "itself stalled" in reasons and "still running" in reasons
+
+
+@pytest.mark.parametrize("has_transactions", [True, pytest.param(False, marks=pytest.mark.slow)])
+def test_it_speaks_the_versions_of_an_old_broker(has_transactions):
+    versions = {key: highest for key, highest in KAFKA_2_3.items()
+                if has_transactions or key not in TRANSACTION_KEYS}
+    with RelayedCluster(BINARY, 3, versions=versions) as cluster:
+        with Verified(cluster.bootstrap) as run:
+            restart_each(cluster, run.topic)
+        assert [relay.too_new for relay in cluster.relays.values()] == [set()] * 3
+        assert "quorate-verify" not in listed(cluster.addresses[0], "topic")
+    if has_transactions:
+        run.check_passed()
+    else:
+        skipped = [text.split(",")[0] for text in run.report["not_checked"]]
+        assert (run.code, skipped) == (0, ["transactions", "idempotent retries"])
+
+
+@pytest.mark.parametrize("way", ["certificate", "scram-sha-512"])
+def test_a_user_with_few_acls_tests_what_they_allow(way, tmp_path):
+    cluster = QuorateCluster(BINARY, 1)
+    entrance = Entrance(BINARY, cluster)
+    with cluster:
+        entrance.let_in()
+        config = tmp_path / "client.properties"
+        config.write_text("".join(f"{k}={v}\n" for k, v in entrance.login(way).java().items()))
+        access = ("--bootstrap-server", entrance.address(way), "--command-config", config)
+        code, _, err = quorate("chaos", "verify", *access, "--", "true")
+        assert code == 1 and "TOPIC_AUTHORIZATION_FAILED" in err and "--prefix" in err, err
+        assert quorate("topic", "create", f"{way}-test", *access)[0] == 0
+        for _ in range(2 if way == "certificate" else 1):  # Its own records do not disturb it.
+            with Verified(*access[1:], "--topic", f"{way}-test", "--prefix", way) as run:
+                cluster.restart()
+            assert run.code == 0 and run.report["offsets_committed"] > 0, run.said
+            (skipped,) = run.report["not_checked"]
+            assert "TRANSACTIONAL_ID_AUTHORIZATION_FAILED" in skipped
+
+
+class NodeProgram:
+    """Logs its calls, and stops and continues the processes. Any other action fails."""
+
+    def __init__(self, directory, cluster):
+        self.path, self.log = directory / "node", directory / "calls"
+        pids = " ".join(map(str, cluster.pids))
+        self.path.write_text(f"""#!/bin/bash
+echo "$*" >>{self.log}
+pids=(- {pids})
+case $2 in
+  pause) kill -STOP "${{pids[$1]}}" ;;
+  resume | start) kill -CONT "${{pids[$1]}}" ;;
+  *) exit 7 ;;
+esac
+""")
+        self.path.chmod(0o700)
+        self.argv = [BINARY, "chaos", "run", "--bootstrap-server", cluster.bootstrap,
+                     "--node-program", self.path]
+
+    def calls(self):
+        return self.log.read_text().splitlines() if self.log.exists() else []
+
+
+def test_a_cluster_test_follows_a_plan_and_is_inconclusive_if_its_node_program_fails(tmp_path):
+    with RelayedCluster(BINARY, 3, versions=KAFKA_2_3) as cluster:
+        program = NodeProgram(tmp_path, cluster)
+        steps = ("do pause 2 --for 500ms", "wait 1s", "do kill 3", "do kill 1")
+        done = subprocess.run([*program.argv, "-o", "json", "--report", tmp_path / "page",
+                               *(word for step in steps for word in ("--step", step))],
+                              capture_output=True, text=True, timeout=200)
+        assert [relay.too_new for relay in cluster.relays.values()] == [set()] * 3
+    report = json.loads(done.stdout)
+    assert (done.returncode, report["violations"]) == (5, []), done.stderr
+    assert "3 kill: exited with 7" in report["inconclusive"][0]
+    assert program.calls() == ["2 pause", "2 resume", "3 kill", "3 start"]
+    assert report["transactions_committed"] > 0 and report["gaps"]
+    assert "Broker 2</span>" in (tmp_path / "page").read_text()
+
+
+def test_an_interrupted_cluster_test_brings_its_nodes_back(tmp_path):
+    with QuorateCluster(BINARY, 3) as cluster:
+        program = NodeProgram(tmp_path, cluster)
+        with subprocess.Popen([*program.argv, "--step", "do pause 3 --for 1h"]) as process:
+            eventually(program.calls, "no node is paused", 60)
+            process.send_signal(signal.SIGHUP)
+        assert (process.returncode, program.calls()) == (130, ["3 pause", "3 resume"])
+
+
+@pytest.mark.slow
+def test_a_cluster_test_injects_nothing_into_a_cluster_that_lacks_a_replica(tmp_path):
+    with QuorateCluster(BINARY, 5) as cluster:
+        create(cluster.nodes[0], "orders", "--replication-factor", "5")
+        await_in_sync(cluster, "orders", replicas=5)
+        program = NodeProgram(tmp_path, cluster)
+        stop_node(cluster.nodes[4])
+        done = subprocess.run(program.argv, capture_output=True, text=True, timeout=200)
+    assert (done.returncode, program.calls()) == (1, []), done.stderr
+    assert "under-replicated" in done.stderr
