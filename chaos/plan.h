@@ -58,8 +58,12 @@ struct PlanStep {
   absl::Duration time;  // of a pause, an outage or a wait
   std::string line;     // as in the plan
 
-  // A wait or a backlog only prepares one.
-  bool is_fault() const { return kind != Kind::kWait && kind != Kind::kBacklog; }
+  // A wait or a backlog only prepares one, and some events end one.
+  bool is_fault() const {
+    const bool mends =
+        kind == Kind::kEvent && (what == "start" || what == "resume" || what == "heal");
+    return kind != Kind::kWait && kind != Kind::kBacklog && !mends;
+  }
   // For how long it goes on, at most, while the plan proceeds.
   Micros background_time() const;
   bool acts_on_application() const {

@@ -4,6 +4,7 @@
 #include <poll.h>
 #include <signal.h>
 #include <sys/eventfd.h>
+#include <sys/ioctl.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -87,6 +88,7 @@ absl::Status ChildProcess::Start(const std::function<absl::Status(pid_t)>& prepa
   argv.push_back(nullptr);
   const pid_t parent = getpid();
   const pid_t child = fork();
+  if (child == 0 && is_detached_) ioctl(open("/dev/tty", O_RDWR | O_CLOEXEC), TIOCNOTTY);
   if (child == 0) Exec(argv.data(), log_descriptor, parent, gate, streams_);
   const int error = errno;
   close(log_descriptor);

@@ -36,6 +36,9 @@ class ChildProcess {
   // Gives it these descriptors as its standard input, output and error. They stay the caller's.
   void SetStreams(std::array<int, 3> streams) { streams_ = streams; }
 
+  // It cannot open the terminal, so a prompt fails instead of stopping it in the background.
+  void DetachFromTerminal() { is_detached_ = true; }
+
   // `prepare`, unless it is empty, gets the pid before the program can do anything.
   // ERRORS: kFailedPrecondition if it runs; kInternal with errno's text; that of `prepare`, after
   // which the process has ended.
@@ -64,6 +67,7 @@ class ChildProcess {
   std::vector<std::string> arguments_;
   std::string log_path_;
   std::optional<std::array<int, 3>> streams_;
+  bool is_detached_ = false;
   pid_t pid_ = -1;
   bool has_succeeded_ = false;
 };

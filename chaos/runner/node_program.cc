@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <array>
+#include <csignal>
+#include <optional>
 #include <string_view>
 #include <vector>
 
@@ -11,7 +13,6 @@
 #include "absl/strings/str_join.h"
 #include "base/posix/posix_file_system.h"
 #include "base/printable.h"
-#include "cluster/child_process.h"
 
 namespace quorate {
 
@@ -22,18 +23,44 @@ absl::Status NodeProgram::Check() const {
                                     " is not an executable file");
 }
 
+std::string NodeProgram::Await(ChildProcess& process, const std::string& call,
+                               bool is_fault) const {
+  constexpr int kPollMs = 20;
+  StopSignal pause(StopSignal::Kind::kInternal);
+  MonoTime deadline = clock_.Now() + Millis(kTimeoutMs);
+  for (bool is_stopping = false; clock_.Now() < deadline; pause.Wait(kPollMs)) {
+    if (const std::optional<std::string> how = process.Reap()) return *how;
+    if (!stop_.Wait(0) || std::exchange(is_stopping, true)) continue;
+    if (is_fault) deadline = std::min(deadline, clock_.Now() + Millis(kGraceMs));
+    say_(is_fault ? absl::StrFormat("Waiting up to %d s for %s", kGraceMs / 1000, call)
+                  : "Bringing a node back: " + call);
+  }
+  process.SignalAll(SIGKILL);
+  process.WaitOrKill(/*timeout_ms=*/0);
+  return "did not end in time";
+}
+
 absl::Status NodeProgram::Call(NodeId node, const std::string& action) {
+  // A shorter pause looks like a slow response.
+  constexpr Micros kVisiblePause = Millis(5000);
+  const bool is_fault = action != "start" && action != "resume";
+  if (action == "resume" && paused_at_.contains(node) &&
+      clock_.Now() - paused_at_.at(node) >= kVisiblePause) {
+    struck_.insert(node);
+  }
+  paused_at_.erase(node);
   // Until the call has succeeded, the node may be in any state.
   if (action != "resume") owed_[node] = action == "pause" ? "resume" : "start";
   ChildProcess process({path_, std::to_string(node.value()), action}, /*log_path=*/"");
+  process.DetachFromTerminal();
   absl::Status status = process.Start();
   if (status.ok()) {
-    const std::string how = process.WaitOrKill(kTimeoutMs);
-    if (!process.has_succeeded()) {
-      status = absl::FailedPreconditionError(
-          absl::StrFormat("%s %d %s: %s", ShellWord(path_), node.value(), action, how));
-    }
+    const std::string call = absl::StrFormat("%s %d %s", ShellWord(path_), node.value(), action);
+    const std::string how = Await(process, call, is_fault);
+    if (!process.has_succeeded()) status = absl::FailedPreconditionError(call + ": " + how);
   }
+  if (status.ok() && action == "pause") paused_at_[node] = clock_.Now();
+  if (status.ok() && is_fault && action != "pause") struck_.insert(node);
   failure_.Update(status);
   const bool stays_away = action == "halt" || action == "stop" || action == "pause" ||
                           (action == "resume" && owed_.contains(node) && owed_.at(node) != action);
@@ -46,6 +73,8 @@ absl::Status NodeProgram::Run(NodeId node, const std::string& action) {
                                                         "restart", "pause", "resume"};
   if (std::ranges::count(kActions, action) == 0)
     return absl::InvalidArgumentError(action + " needs a cluster that this command starts itself");
+  if (!nodes_.contains(node))
+    return absl::InvalidArgumentError(absl::StrFormat("the cluster has no node %d", node.value()));
   const MutexLock lock(&mu_);
   return Call(node, action);
 }
@@ -60,6 +89,11 @@ absl::Status NodeProgram::BringNodesBack() {
   owed_.clear();
   return failed.empty() ? absl::OkStatus()
                         : absl::FailedPreconditionError(absl::StrJoin(failed, "; "));
+}
+
+std::set<NodeId> NodeProgram::struck() const {
+  const MutexLock lock(&mu_);
+  return struck_;
 }
 
 absl::Status NodeProgram::failure() const {

@@ -10,6 +10,7 @@ void ClientTrouble::OnFailure(const absl::Status& status) {
           : absl::IsUnavailable(status)                                 ? "connection failed"
                                         : std::string(status.message());
   is_refusal_ = absl::IsUnimplemented(status) || absl::IsUnauthenticated(status);
+  is_rejection_ = is_refusal_;
 }
 
 void ClientTrouble::OnError(kafka::KafkaError error) {
@@ -20,6 +21,7 @@ void ClientTrouble::OnError(kafka::KafkaError error) {
       kInvalidTransactionTimeout,          kPolicyViolation};
   text_ = kafka::Name(error);
   is_refusal_ = std::ranges::count(kRefusals, error) > 0;
+  is_rejection_ = !kafka::IsRetriable(error) || error == kUnknownTopicOrPartition;
 }
 
 }  // namespace quorate::verify

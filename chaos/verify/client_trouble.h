@@ -22,10 +22,13 @@ class ClientTrouble {
   const std::string& text() const { return text_; }
   // Whether the cluster lacks the API, or denies it to this user, so that waiting does not help.
   bool is_refusal() const { return is_refusal_; }
+  // Whether a broker has rejected the request for another reason than a failover.
+  bool is_rejection() const { return is_rejection_; }
 
  private:
   std::string text_;
   bool is_refusal_ = false;
+  bool is_rejection_ = false;
 };
 
 }  // namespace quorate::verify

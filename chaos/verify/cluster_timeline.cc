@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "proto/kafka/error.h"
 
 namespace quorate::verify {
 
@@ -26,6 +27,10 @@ void ClusterTimeline::OnMetadata(int32_t source, const kafka::MetadataResponse& 
   for (const auto& broker : response.brokers)
     said.brokers[broker.node_id] = {broker.host, broker.port};
   for (const auto& topic : response.topics) {
+    if (!recorded_.empty() && topic.name == recorded_.front().topic) {
+      const bool is_unknown = topic.error_code == Code(kafka::KafkaError::kUnknownTopicOrPartition);
+      unknown_since_ = is_unknown ? std::optional(unknown_since_.value_or(now)) : std::nullopt;
+    }
     for (const auto& one : topic.partitions) {
       Partition& partition = said.partitions[{topic.name.value_or(""), one.partition_index}];
       partition = {std::max(one.leader_id, kNoBroker), one.leader_epoch, one.replica_nodes,
@@ -90,19 +95,16 @@ void ClusterTimeline::OnFailure(int32_t broker, EventKind kind, MonoTime since) 
   // A broker that starts may accept connections long before it responds.
   if (failure == kind || failure == EventKind::kUnreachable) return;
   failure = kind;
-  Record({kind, since, broker});
+  if (views_.contains(broker)) Record({kind, since, broker});  // Otherwise it has not arrived yet.
 }
 
-void ClusterTimeline::Begin(MonoTime now) {
+void ClusterTimeline::Begin() {
   events_.clear();
-  for (const auto& [id, broker] : brokers_) {
-    if (broker.failure.has_value()) Record({*broker.failure, now, id});
-    if (!broker.is_listed) Record({EventKind::kUnlisted, now, id});
-  }
   starts_.clear();
   for (const PartitionName& name : recorded_) {
     const Partition* const known = Find(name);
-    if (known != nullptr) starts_.push_back({name, known->leader, known->replicas});
+    if (known != nullptr)
+      starts_.push_back({name, known->leader, known->replicas, known->leader_epoch});
   }
 }
 
@@ -114,6 +116,8 @@ const ClusterTimeline::Partition* ClusterTimeline::Find(const PartitionName& nam
 void ClusterTimeline::Describe(Observation* observation) const {
   for (const int32_t id : std::views::keys(brokers_)) observation->brokers.push_back(id);
   observation->partitions = starts_;
+  for (PartitionStart& start : observation->partitions)
+    start.has_new_epoch = partitions_.at(start.name).leader_epoch > start.leader_epoch;
   observation->events = events_;
   std::ranges::stable_sort(observation->events, {}, &ClusterEvent::at);
 }

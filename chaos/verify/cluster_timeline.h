@@ -51,12 +51,14 @@ class ClusterTimeline {
   void OnMetadata(int32_t source, const kafka::MetadataResponse& response, MonoTime now);
   // `kind` is kUnreachable or kSilent. `since` may be earlier than the last event.
   void OnFailure(int32_t broker, ClusterEvent::Kind kind, MonoTime since);
-  // Forgets the events so far, except for the brokers that are away now.
-  void Begin(MonoTime now);
+  // Forgets the events so far.
+  void Begin();
 
   const std::map<int32_t, Broker>& brokers() const { return brokers_; }
   // Null if no response has had it.
   const Partition* Find(const PartitionName& name) const;
+  // Since when every response has said that a recorded topic does not exist.
+  std::optional<MonoTime> unknown_since() const { return unknown_since_; }
   // In the order in which they were noticed.
   const std::vector<ClusterEvent>& events() const { return events_; }
   // Fills in the brokers, the partitions at Begin, and the events.
@@ -80,6 +82,7 @@ class ClusterTimeline {
   std::map<PartitionName, Partition> partitions_;
   std::vector<PartitionStart> starts_;
   std::vector<ClusterEvent> events_;
+  std::optional<MonoTime> unknown_since_;
 };
 
 }  // namespace quorate::verify

@@ -12,7 +12,7 @@ class ClusterTimelineTest : public ::testing::Test {
  protected:
   ClusterTimelineTest() {
     for (const int32_t source : {kNoBroker, 1, 2, 3}) Respond(source, {1, 2, 3}, 1, 0);
-    timeline_.Begin(MonoTime());
+    timeline_.Begin();
   }
 
   // The listed brokers are also the ISR.

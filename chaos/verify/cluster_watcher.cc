@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "base/error_reason.h"
 
 namespace quorate::verify {
 namespace {
@@ -15,6 +16,8 @@ constexpr Micros kLeastPollPause = Millis(100);
 constexpr Micros kPollPausePerBroker = Millis(30);
 // A new connection needs several round trips for TLS and SASL.
 constexpr Micros kSilentAfter = std::chrono::seconds(3);
+// beyond two round trips
+constexpr Micros kSlowResponse = Millis(300);
 constexpr Micros kStallCheckPause = Millis(20);
 constexpr Micros kLeastStall = Millis(100);
 constexpr size_t kMaxStalls = 10'000;
@@ -34,13 +37,15 @@ ClusterWatcher::ClusterWatcher(const ProbeGround& ground, std::vector<Endpoint> 
 void ClusterWatcher::Start() {
   sources_.emplace(kNoBroker, Source{ProbeLink(ground_)});
   Ask(kNoBroker);
-  CheckForStall(ground_.loop.Now(), ground_.loop.clock().WallNow());
+  last_check_ = ground_.loop.Now();
+  CheckForStall(ground_.loop.clock().WallNow());
 }
 
 void ClusterWatcher::Begin() {
   time_ = {ground_.loop.Now(), ground_.loop.clock().WallNow()};
-  timeline_.Begin(time_.begin);
+  timeline_.Begin();
   stalls_.clear();
+  disconnected_.clear();
 }
 
 void ClusterWatcher::Ask(int32_t id) {
@@ -59,19 +64,26 @@ void ClusterWatcher::OnResponse(int32_t id, MonoTime asked,
                                 const absl::StatusOr<kafka::MetadataResponse>& response) {
   Source& source = sources_.at(id);
   const bool is_silent = absl::IsDeadlineExceeded(response.status());
+  const MonoTime now = ground_.loop.Now();
   // Brokers also close the connections of expired SASL sessions.
-  if (!response.ok() && !is_silent && !source.link.is_fresh()) return Ask(id);
+  if (!response.ok() && !is_silent && !source.link.is_fresh()) {
+    disconnected_.insert(id);
+    return Ask(id);
+  }
   source.failure = std::string(response.status().message());
+  const bool was_slow = response.ok() && !source.link.is_fresh() &&
+                        (now - asked - kSlowResponse) / 2 > source.fastest;
+  // A broker that rejects the credentials, or has a wrong certificate, is there.
+  const bool is_unreachable = absl::IsUnavailable(response.status()) &&
+                              !HasReason(response.status(), ErrorReason::kCertificate);
+  if (id != kNoBroker && is_unreachable) {
+    timeline_.OnFailure(id, ClusterEvent::Kind::kUnreachable, now);
+  } else if (id != kNoBroker && (is_silent || was_slow) && !HasStalledSince(asked)) {
+    timeline_.OnFailure(id, ClusterEvent::Kind::kSilent, std::max(asked, time_.begin));
+  }
   if (response.ok()) {
-    timeline_.OnMetadata(id, *response, ground_.loop.Now());
-  } else if (id != kNoBroker && !is_silent) {
-    timeline_.OnFailure(id, ClusterEvent::Kind::kUnreachable, ground_.loop.Now());
-  } else if (id != kNoBroker) {
-    // After our own stall, a timer can run before a response that has long been waiting.
-    const bool was_stalled = (!stalls_.empty() && stalls_.back().end > asked) ||
-                             ground_.loop.Now() - asked > kSilentAfter + kLeastStall;
-    if (!was_stalled)
-      timeline_.OnFailure(id, ClusterEvent::Kind::kSilent, std::max(asked, time_.begin));
+    source.fastest = std::min(source.fastest, now - asked);
+    timeline_.OnMetadata(id, *response, now);
   }
   AskLater(id);
   for (const int32_t broker : std::views::keys(timeline_.brokers())) {
@@ -84,19 +96,26 @@ void ClusterWatcher::AskLater(int32_t id) {
   ground_.loop.RunAfter(std::max(pause, kLeastPollPause), [this, id] { Ask(id); });
 }
 
-void ClusterWatcher::CheckForStall(MonoTime last, WallMillis last_wall_ms) {
+// After our own stall, any timer or response may come before the check for it.
+bool ClusterWatcher::HasStalledSince(MonoTime since) const {
+  return (!stalls_.empty() && stalls_.back().end > since) ||
+         ground_.loop.Now() - last_check_ >= kLeastStall;
+}
+
+void ClusterWatcher::CheckForStall(WallMillis last_wall_ms) {
   const MonoTime now = ground_.loop.Now();
   const WallMillis wall_ms = ground_.loop.clock().WallNow();
   // The monotonic clock stands still while a laptop is suspended.
   const Micros late =
-      std::max<Micros>(now - last, Millis(wall_ms - last_wall_ms)) - kStallCheckPause;
+      std::max<Micros>(now - std::exchange(last_check_, now), Millis(wall_ms - last_wall_ms)) -
+      kStallCheckPause;
   if (late >= kLeastStall) {
     const Span stall{now - late, now};
-    const auto length = [](const Span& span) { return span.end - span.begin; };
-    if (stalls_.size() == kMaxStalls) stalls_.erase(std::ranges::min_element(stalls_, {}, length));
+    if (stalls_.size() == kMaxStalls)
+      stalls_.erase(std::ranges::min_element(stalls_, {}, &Span::length));
     stalls_.push_back(stall);
   }
-  ground_.loop.RunAfter(kStallCheckPause, [this, now, wall_ms] { CheckForStall(now, wall_ms); });
+  ground_.loop.RunAfter(kStallCheckPause, [this, wall_ms] { CheckForStall(wall_ms); });
 }
 
 std::optional<ClusterWatcher::Leader> ClusterWatcher::LeaderOf(
@@ -132,6 +151,7 @@ void ClusterWatcher::Describe(Observation* observation) const {
   observation->time = time_;
   observation->end = ground_.loop.Now();
   observation->stalls = stalls_;
+  observation->disconnected = disconnected_;
   timeline_.Describe(observation);
 }
 

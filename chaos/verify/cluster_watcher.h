@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -53,13 +54,15 @@ class ClusterWatcher {
   struct Source {
     ProbeLink link;
     std::string failure = "no response yet";
+    Micros fastest = Micros::max();  // of its responses
   };
 
   void Ask(int32_t id);
   void OnResponse(int32_t id, MonoTime asked,
                   const absl::StatusOr<kafka::MetadataResponse>& response);
   void AskLater(int32_t id);
-  void CheckForStall(MonoTime last, WallMillis last_wall_ms);
+  bool HasStalledSince(MonoTime since) const;
+  void CheckForStall(WallMillis last_wall_ms);
 
   const ProbeGround& ground_;
   const std::vector<Endpoint> bootstrap_;
@@ -68,7 +71,9 @@ class ClusterWatcher {
   std::map<int32_t, Source> sources_;
   size_t turn_ = 0;
   TimeBase time_;
+  MonoTime last_check_;
   std::vector<Span> stalls_;
+  std::set<int32_t> disconnected_;
 };
 
 }  // namespace quorate::verify

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <set>
 #include <utility>
 
 #include "absl/strings/str_format.h"
@@ -31,6 +32,28 @@ int64_t LeaderMovesIn(const Observation& observation) {
                             &ClusterEvent::kind);
 }
 
+// That the test cannot reach a broker may be the fault of its own network, so the metadata has to
+// confirm a departure.
+void DoubtFailover(Observation* seen) {
+  std::set<int32_t> departed;
+  for (const Absence& absence : AbsencesIn(*seen)) {
+    if (absence.has_left()) departed.insert(absence.broker);
+  }
+  for (const PartitionStart& one : seen->partitions) {
+    if (one.has_new_epoch && seen->disconnected.contains(one.leader)) departed.insert(one.leader);
+  }
+  const bool is_confirmed =
+      std::ranges::any_of(seen->partitions, &PartitionStart::has_new_epoch) ||
+      std::ranges::count(seen->events, ClusterEvent::Kind::kLeftIsr, &ClusterEvent::kind) > 0;
+  if (LeaderMovesIn(*seen) == 0 && departed.empty()) {
+    seen->undecided.emplace_back("no broker left and no leader moved, so no failover was tested");
+  } else if (LeaderMovesIn(*seen) == 0 && !is_confirmed) {
+    seen->undecided.emplace_back(
+        "a broker was away, but no test partition had an election or lost a replica, so no "
+        "failover was tested");
+  }
+}
+
 }  // namespace
 
 const char* KindName(Violation::Kind kind) {
@@ -57,6 +80,23 @@ Micros Conclusion::LongestGap() const {
   return longest;
 }
 
+std::vector<std::string> Conclusion::Notes() const {
+  constexpr Micros kNotableStall = std::chrono::seconds(1);
+  std::vector<std::string> notes;
+  for (const auto& [what, stall] : {std::pair("offset commits", observation.commit_stall),
+                                    std::pair("transactions", observation.transaction_stall)}) {
+    if (stall.length() < kNotableStall) continue;
+    notes.push_back(absl::StrFormat("%s stalled for up to %s, from %s", what,
+                                    SecondsText(stall.length()),
+                                    observation.time.Text(stall.begin)));
+  }
+  for (const Absence& absence : AbsencesIn(observation)) {
+    if (absence.is_open)
+      notes.push_back(absl::StrFormat("broker %d has not returned", absence.broker));
+  }
+  return notes;
+}
+
 std::string Conclusion::Summary() const {
   const Figures& figures = observation.figures;
   const std::string stall = gaps.empty() ? "no gap" : "longest gap " + SecondsText(LongestGap());
@@ -78,22 +118,24 @@ Conclusion Conclude(Observation observation) {
 Conclusion ConcludeMaintenance(Observation observation, std::optional<Micros> max_gap) {
   Conclusion conclusion = Conclude(std::move(observation));
   Observation& seen = conclusion.observation;
+  bool was_throttled = false;
   if (max_gap.has_value()) seen.checked.insert(Violation::Kind::kLongGap);
   for (const ExplainedGap& gap : conclusion.gaps) {
     if (!max_gap.has_value() || gap.length - gap.stalled <= *max_gap) continue;
-    seen.violations.Add(
-        {.kind = Violation::Kind::kLongGap,
-         .text = absl::StrFormat("%s stalled for %s from %s, longer than --max-gap: %s",
-                                 gap.KindText(), SecondsText(gap.length), seen.time.Text(gap.begin),
-                                 gap.Explanation())});
+    const std::string text =
+        absl::StrFormat("%s stalled for %s from %s, longer than --max-gap: %s", gap.KindText(),
+                        SecondsText(gap.length), seen.time.Text(gap.begin), gap.Explanation());
+    if (gap.cause.kind != GapCause::Kind::kThrottled) {
+      seen.violations.Add({Violation::Kind::kLongGap, text});
+    } else if (!std::exchange(was_throttled, true)) {
+      seen.undecided.push_back(text);
+    }
   }
-  if (DeparturesIn(seen) + LeaderMovesIn(seen) == 0)
-    seen.undecided.emplace_back("no broker left and no leader moved, so no failover was tested");
-  const auto length = [](const Span& span) { return span.end - span.begin; };
-  const auto longest = std::ranges::max_element(seen.stalls, {}, length);
-  if (longest != seen.stalls.end() && length(*longest) >= kStallThatCounts) {
+  DoubtFailover(&seen);
+  const auto longest = std::ranges::max_element(seen.stalls, {}, &Span::length);
+  if (longest != seen.stalls.end() && longest->length() >= kStallThatCounts) {
     seen.undecided.push_back(absl::StrFormat("this test itself stalled for %s from %s",
-                                             SecondsText(length(*longest)),
+                                             SecondsText(longest->length()),
                                              seen.time.Text(longest->begin)));
   }
   Decide(&conclusion);

@@ -23,6 +23,8 @@ struct Conclusion {
 
   // Of the writes and the reads.
   Micros LongestGap() const;
+  // Sentences on what is no violation and no gap, but worth knowing.
+  std::vector<std::string> Notes() const;
   // The figures, for the result line.
   std::string Summary() const;
 };

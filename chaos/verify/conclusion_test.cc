@@ -61,7 +61,8 @@ TEST_F(ConclusionTest, ACrashIsNamedWithItsSuccessorAndItsRecord) {
   EXPECT_EQ(CauseOf(950, 9100, {"connection failed"}),
             "the leader, broker 101, left at 00:00:01.000; broker 102 took over at 00:00:10.000 "
             "(connection failed, metadata offset 77)");
-  EXPECT_EQ(CauseOf(15'000, 200), "broker 102 responded slowly") << "101 left long ago";
+  EXPECT_EQ(CauseOf(15'000, 200), "broker 102 or one of its followers responded slowly")
+      << "101 left long ago";
   EXPECT_THAT(CauseOf(15'000, 200, {"NOT_ENOUGH_REPLICAS"}), HasSubstr("a follower, broker 101"));
 }
 
@@ -85,6 +86,41 @@ TEST_F(ConclusionTest, AFollowerHoldsWritesBackUntilItLeavesTheIsr) {
             "00:00:10.000");
   EXPECT_EQ(ConcludeMaintenance(seen_, std::nullopt).outcome, TestOutcome::kInconclusive)
       << "silence alone is no departure";
+}
+
+TEST_F(ConclusionTest, ADepartureCountsOnlyIfTheMetadataConfirmsIt) {
+  Happen(1000, kUnreachable, 101);
+  Happen(4000, kReachable, 101);
+  EXPECT_EQ(ConcludeMaintenance(seen_, std::nullopt).outcome, TestOutcome::kInconclusive);
+  seen_.partitions[0].has_new_epoch = true;
+  EXPECT_EQ(ConcludeMaintenance(seen_, std::nullopt).outcome, TestOutcome::kPassed);
+}
+
+TEST_F(ConclusionTest, ADepartureInTheMiddleOfAGapHasNotCausedIt) {
+  Happen(5000, kUnreachable, 101);
+  Happen(6000, kUnreachable, 102);
+  AddGap(1000, 9000, {"MESSAGE_TOO_LARGE"});
+  seen_.gaps.back().began_rejected = true;
+  EXPECT_THAT(ExplainGaps(seen_).at(0).Explanation(),
+              ::testing::StartsWith("requests to broker 101 failed; then the leader, broker 101"));
+}
+
+TEST_F(ConclusionTest, OfTwoFailuresTheFirstIsTheCause) {
+  Happen(1000, kSilent, 102);
+  Happen(1900, kReachable, 102);
+  Happen(1900, kUnreachable, 101);
+  EXPECT_THAT(CauseOf(1000, 1100, {"connection failed"}),
+              ::testing::StartsWith("a follower, broker 102, stopped responding at 00:00:01.000; "
+                                    "then the leader, broker 101, left"));
+}
+
+TEST_F(ConclusionTest, AQuotaIsNoViolationAndNoPass) {
+  CrashTheLeader();
+  AddGap(30'000, 6000);
+  seen_.gaps.back().is_throttled = true;
+  const Conclusion conclusion = ConcludeMaintenance(seen_, Millis(5000));
+  EXPECT_EQ(conclusion.outcome, TestOutcome::kInconclusive);
+  EXPECT_THAT(conclusion.gaps.at(0).cause.text, HasSubstr("quota"));
 }
 
 TEST_F(ConclusionTest, TheTestsOwnStallIsNoViolationAndNoPass) {

@@ -1,5 +1,7 @@
 #include "chaos/verify/coordinated_client.h"
 
+#include <algorithm>
+
 #include "proto/kafka/messages/find_coordinator.h"
 
 namespace quorate::verify {
@@ -25,6 +27,19 @@ void CoordinatedClient::After(Micros pause, Step step) {
   ground_.loop.RunAfter(pause, [this, step = std::move(step)] {
     if (!is_stopped_) step();
   });
+}
+
+Span CoordinatedClient::LongestStall() const {
+  const MonoTime begin = cluster_.time().begin;
+  const Span present{std::max(last_success_, begin), ground_.loop.Now()};
+  const bool has_earlier = longest_stall_.begin >= begin;
+  return has_earlier && (is_stopped_ || longest_stall_.length() > present.length()) ? longest_stall_
+                                                                                    : present;
+}
+
+void CoordinatedClient::OnSuccess() {
+  longest_stall_ = LongestStall();
+  last_success_ = ground_.loop.Now();
 }
 
 void CoordinatedClient::OnFailure(const absl::Status& status, Step again) {

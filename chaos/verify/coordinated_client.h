@@ -26,6 +26,8 @@ class CoordinatedClient {
   bool is_stopped() const { return is_stopped_; }
   const std::string& key() const { return key_; }
   const ClientTrouble& trouble() const { return trouble_; }
+  // The longest time between two successes since the test began, including the present one.
+  Span LongestStall() const;
 
  protected:
   using Step = std::function<void()>;
@@ -51,6 +53,7 @@ class CoordinatedClient {
   void OnFailure(const absl::Status& status, Step again);
   void OnError(kafka::KafkaError error, Step again);
   void After(Micros pause, Step step);
+  void OnSuccess();
   // How many requests have had no response. Each of them may still take effect at any time.
   int64_t unanswered() const { return unanswered_; }
 
@@ -68,6 +71,8 @@ class CoordinatedClient {
   std::optional<Endpoint> coordinator_;
   int64_t unanswered_ = 0;
   bool is_stopped_ = false;
+  MonoTime last_success_;
+  Span longest_stall_;
 };
 
 }  // namespace quorate::verify

@@ -1,9 +1,6 @@
 // chaos/verify/gap_cause.h
 //
-// Finds the cause of each gap among the events of its time. The first of these that fits counts:
-//
-//   the test stalled, the leader left, the leader moved, a follower left, an injected fault, an
-//   error, a slow leader
+// The gaps of a test with their causes, which cause_finder.h finds.
 //
 // Pure.
 #pragma once
@@ -19,14 +16,25 @@ namespace quorate::verify {
 
 // Why a partition made no progress.
 struct GapCause {
-  enum class Kind { kTestStalled, kLeaderLeft, kLeaderMoved, kFollowerLeft, kFault, kError, kSlow };
+  enum class Kind {
+    kTestStalled,
+    kThrottled,
+    kLeaderLeft,
+    kLeaderMoved,
+    kFollowerLeft,
+    kSilent,
+    kFault,
+    kError,
+    kSlow
+  };
   Kind kind = Kind::kSlow;
   int32_t broker = kNoBroker;  // that left or lost its leadership; else the leader
   std::string text = {};
-  int64_t metadata_offset = -1;  // of the record that ended the gap; -1: unknown
+  int64_t metadata_offset = -1;   // of the change of leader or ISR; -1: unknown
+  int32_t successor = kNoBroker;  // the new leader
 };
 
-// Gaps of one kind that overlap, and have the same cause.
+// Gaps of one kind that begin and end together, and have the same cause.
 struct ExplainedGap {
   PartitionGap::Kind kind = PartitionGap::Kind::kWrites;
   MonoTime begin;

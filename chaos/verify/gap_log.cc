@@ -19,16 +19,21 @@ void GapLog::Await(const Key& key, MonoTime now) {
   waiting_.try_emplace(key, PartitionGap{key.first, key.second, now});
 }
 
-void GapLog::OnError(const Key& key, std::string error) {
-  const auto gap = waiting_.find(key);
-  if (gap != waiting_.end() && gap->second.errors.size() < kMaxErrorsOfGap)
-    gap->second.errors.insert(std::move(error));
+void GapLog::OnError(const Key& key, const ClientTrouble& error) {
+  const auto found = waiting_.find(key);
+  if (found == waiting_.end()) return;
+  PartitionGap& gap = found->second;
+  if (gap.errors.empty()) gap.began_rejected = error.is_rejection();
+  if (gap.errors.size() < kMaxErrorsOfGap) gap.errors.insert(error.text());
 }
 
 bool GapLog::Measure(MonoTime now, PartitionGap* gap) const {
   if (now < begin_ || gap->begin >= end_) return false;
   gap->begin = std::max(gap->begin, begin_);
   gap->length = now - gap->begin;
+  const auto throttled = throttled_until_.find({gap->kind, gap->partition});
+  gap->is_throttled =
+      throttled != throttled_until_.end() && throttled->second > gap->begin + gap->length / 2;
   return gap->length >= least_;
 }
 

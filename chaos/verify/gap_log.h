@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "chaos/verify/client_trouble.h"
 #include "chaos/verify/observation.h"
 
 namespace quorate::verify {
@@ -31,7 +32,9 @@ class GapLog {
 
   // No effect if it is waiting already.
   void Await(const Key& key, MonoTime now);
-  void OnError(const Key& key, std::string error);
+  void OnError(const Key& key, const ClientTrouble& error);
+  // A broker holds back the next request for so long.
+  void OnThrottle(const Key& key, MonoTime until) { throttled_until_[key] = until; }
   void OnProgress(const Key& key, MonoTime now);
 
   // Those that have ended.
@@ -51,6 +54,7 @@ class GapLog {
   Micros least_{0};
   Micros longest_{0};
   std::map<Key, PartitionGap> waiting_;
+  std::map<Key, MonoTime> throttled_until_;
   std::vector<PartitionGap> gaps_;
   int64_t omitted_ = 0;
 };

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 #include <vector>
 
 #include "base/status_macros.h"
@@ -47,19 +48,24 @@ absl::Status FindMetadataOffsets(MetadataPast& past, Observation* observation) {
     });
   }));
   // Backwards, because an existing topic has older changes too. Events and records have one order.
-  std::map<int32_t, int64_t> latest;  // by partition
+  // The events of one response may stem from several records, in any order.
+  struct Cursor {
+    MonoTime at = MonoTime::Max();  // of that response
+    int64_t end = INT64_MAX;        // Its records are below this offset ...
+    int64_t lowest = INT64_MAX;     // ... and those of earlier ones below this one.
+  };
+  std::map<int32_t, Cursor> cursors;  // by partition
   for (auto event = observation->events.rbegin(); event != observation->events.rend(); ++event) {
     if (event->partition.topic != topic) continue;
     const std::vector<LoggedChange>& logged = changes[event->partition.index];
-    int64_t& limit = latest.try_emplace(event->partition.index, INT64_MAX).first->second;
+    Cursor& cursor = cursors[event->partition.index];
+    if (std::exchange(cursor.at, event->at) != event->at) cursor.end = cursor.lowest;
     const auto found = std::find_if(logged.rbegin(), logged.rend(), [&](const LoggedChange& one) {
-      return one.offset <= limit && Decides(one, *event);
+      return one.offset < cursor.end && Decides(one, *event);
     });
     if (found == logged.rend()) continue;
     event->metadata_offset = found->offset;
-    // The events of one response may stem from several records, in any order.
-    const auto earlier = std::next(event);
-    if (earlier == observation->events.rend() || earlier->at != event->at) limit = found->offset;
+    cursor.lowest = std::min(cursor.lowest, found->offset);
   }
   return absl::OkStatus();
 }

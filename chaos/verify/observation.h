@@ -66,6 +66,8 @@ struct PartitionStart {
   PartitionName name;
   int32_t leader = kNoBroker;
   std::vector<int32_t> replicas = {};
+  int32_t leader_epoch = -1;
+  bool has_new_epoch = false;  // at the end of the test
 };
 
 // A time in which one partition made no progress.
@@ -77,6 +79,8 @@ struct PartitionGap {
   Micros length{0};
   bool is_open = false;               // it had not ended when the test did
   std::set<std::string> errors = {};  // what the requests got meanwhile
+  bool is_throttled = false;
+  bool began_rejected = false;  // Its first error was none that a failover causes.
 
   MonoTime end() const { return begin + length; }
 };
@@ -86,6 +90,8 @@ struct Span {
   MonoTime begin;
   MonoTime end;
   std::string text = {};
+
+  Micros length() const { return end - begin; }
 };
 
 // A broken guarantee.
@@ -139,6 +145,8 @@ struct Observation {
   TimeBase time;
   MonoTime end;
   std::vector<int32_t> brokers;  // all that were seen, ascending
+  // Those that closed a connection. One that restarts at once may leave no other trace.
+  std::set<int32_t> disconnected;
   std::vector<PartitionStart> partitions;
   std::vector<ClusterEvent> events;  // by time
   Micros least_gap{0};               // shorter waits are not gaps
@@ -146,6 +154,9 @@ struct Observation {
   int64_t omitted_gaps = 0;  // the shortest ones, if there were very many
   std::vector<Span> stalls;  // of the test's own process
   std::vector<Span> faults;  // that the test injected
+  // The longest time without an offset commit in one group, and without the end of a transaction.
+  Span commit_stall;
+  Span transaction_stall;
   Figures figures;
   std::set<Violation::Kind> checked;  // the kinds that it looked for
   Violations violations;

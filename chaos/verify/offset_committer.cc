@@ -58,7 +58,10 @@ void OffsetCommitter::OnFetched(int64_t offset) {
   behind_since_.reset();
   trouble_.Clear();
   is_audited_ = is_auditing_;
-  if (is_audited_) return Stop();
+  if (is_audited_) {
+    OnSuccess();
+    return Stop();
+  }
   const int64_t position = position_();
   if (position < 0) return After(kCommitPause, [this] { Fetch(); });
   Commit(std::max(position, sent_));
@@ -86,6 +89,7 @@ void OffsetCommitter::Commit(int64_t offset) {
     if (code != 0) return OnError(kafka::ErrorFromCode(code), again);
     acknowledged_ = offset;
     ++commits_;
+    OnSuccess();
     After(kCommitPause, [this] { Fetch(); });
   });
 }

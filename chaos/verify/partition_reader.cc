@@ -100,6 +100,8 @@ void PartitionReader::Fetch(const Endpoint& leader) {
 
 void PartitionReader::OnFetched(const kafka::FetchResponse& response) {
   using kafka::KafkaError;
+  if (response.throttle_time_ms > 0)
+    throttled_until_ = ground_.loop.Now() + Millis(response.throttle_time_ms);
   const bool is_whole =
       response.responses.size() == 1 && response.responses[0].partitions.size() == 1;
   KafkaError error = kafka::ErrorFromCode(response.error_code);

@@ -46,6 +46,7 @@ class PartitionReader {
   int64_t position() const { return position_; }  // -1: none yet
   int64_t records() const { return records_; }
   const ClientTrouble& trouble() const { return trouble_; }
+  MonoTime throttled_until() const { return throttled_until_; }
 
  private:
   void Next();
@@ -66,6 +67,7 @@ class PartitionReader {
   bool is_stopped_ = false;
   std::optional<ClusterWatcher::Leader> called_;
   MonoTime retry_at_;  // unless the leader changes
+  MonoTime throttled_until_;
   ClientTrouble trouble_;
 };
 

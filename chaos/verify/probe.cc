@@ -13,6 +13,8 @@ namespace {
 // Their coordinators are spread over the brokers by chance.
 constexpr size_t kMaxProbeGroups = 8;
 constexpr Micros kLeastProbeGap = Millis(100);
+// A broker that has just started may not know a topic yet.
+constexpr Micros kUnknownForGood = Millis(10'000);
 
 std::vector<std::string> TopicsOf(const ProbeOptions& options) {
   const std::set<std::string> topics = {options.partitions.at(0).topic,
@@ -20,8 +22,13 @@ std::vector<std::string> TopicsOf(const ProbeOptions& options) {
   return {topics.begin(), topics.end()};
 }
 
+Probe::Pending Waiting(const std::string& what, const ClientTrouble& trouble) {
+  return {trouble.text().empty() ? what : what + ": " + trouble.text()};
+}
+
+// At the start, a refusal is final. Later, a broker that starts may not have the ACLs yet.
 Probe::Pending PendingOf(const std::string& what, const ClientTrouble& trouble) {
-  return {trouble.text().empty() ? what : what + ": " + trouble.text(), trouble.is_refusal()};
+  return {Waiting(what, trouble).text, trouble.is_refusal()};
 }
 
 }  // namespace
@@ -136,19 +143,27 @@ void Probe::BeginAudit() {
 }
 
 Probe::Pending Probe::PendingAudit() {
+  const std::optional<MonoTime> unknown_since = cluster_.timeline().unknown_since();
+  if (unknown_since.has_value() && ground_.loop.Now() - *unknown_since >= kUnknownForGood) {
+    return {
+        absl::StrFormat("the topic %s has been gone since %s, with all its records: somebody "
+                        "has deleted it, or the cluster has lost its metadata",
+                        options_.partitions.front().topic, cluster_.time().Text(*unknown_since)),
+        true};
+  }
   for (const ProbedPartition& one : partitions_) {
     if (one.ledger().is_audited()) continue;
-    const ClientTrouble& writes = one.writer().trouble();
-    return PendingOf(one.name().ToString() + " could not be read back",
-                     writes.text().empty() ? one.auditor().trouble() : writes);
+    const std::string what = one.name().ToString() + " could not be read back";
+    if (one.writer().trouble().text().empty()) return Waiting(what, one.auditor().trouble());
+    return Waiting(what + " up to a new record, because writes fail", one.writer().trouble());
   }
   for (const OffsetCommitter& one : committers_) {
     if (has_commits_ && !one.is_audited())
-      return PendingOf("the offset of group " + one.key() + " could not be fetched", one.trouble());
+      return Waiting("the offset of group " + one.key() + " could not be fetched", one.trouble());
   }
   if (!has_transactions()) return {};
   if (!transactions_.is_audited())
-    return PendingOf("the transactions could not be read back", transaction_writer_.trouble());
+    return Waiting("the transactions could not be read back", transaction_writer_.trouble());
   for (PartitionReader& auditor : transaction_auditors_) auditor.Stop();
   transaction_writer_.Finish();
   // An open transaction would hold back other readers of an existing topic until its timeout.
@@ -175,9 +190,9 @@ Observation Probe::Finish() {
   observation.figures = figures();
   observation.not_checked = not_checked_;
   using enum Violation::Kind;
-  observation.checked = {kLost, kDuplicated, kReordered};
-  if (has_commits_) observation.checked.insert(kOffsetWentBack);
-  if (has_transactions()) observation.checked.insert(kBrokenTransaction);
+  const auto is_audited = [](const ProbedPartition& one) { return one.ledger().is_audited(); };
+  if (std::ranges::all_of(partitions_, is_audited))
+    observation.checked = {kLost, kDuplicated, kReordered};
   int64_t expired = 0;
   for (const ProbedPartition& one : partitions_)
     expired += one.ledger().Judge(&observation.violations);
@@ -186,8 +201,22 @@ Observation Probe::Finish() {
         Counted(expired, "record") +
         " could not be read back, because the log start offset had passed them");
   }
-  for (const OffsetCommitter& committer : committers_) committer.Judge(&observation.violations);
-  if (has_transactions()) transactions_.Judge(&observation.violations);
+  // The deletion of a topic also deletes its offsets.
+  if (has_commits_ && !cluster_.timeline().unknown_since().has_value()) {
+    if (std::ranges::all_of(committers_, &OffsetCommitter::is_audited))
+      observation.checked.insert(kOffsetWentBack);
+    for (const OffsetCommitter& committer : committers_) {
+      committer.Judge(&observation.violations);
+      observation.commit_stall =
+          std::ranges::max(observation.commit_stall, committer.LongestStall(), {}, &Span::length);
+    }
+  }
+  if (has_transactions()) {
+    if (transactions_.is_audited()) observation.checked.insert(kBrokenTransaction);
+    transactions_.Judge(&observation.violations);
+    observation.transaction_stall = transaction_writer_.LongestStall();
+  }
+  for (const Violation& one : observation.violations.kept()) observation.checked.insert(one.kind);
   if (const Pending pending = PendingAudit(); !pending.text.empty() && !pending.is_optional)
     observation.undecided.push_back(pending.text);
   return observation;

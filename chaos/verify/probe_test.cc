@@ -73,7 +73,7 @@ TEST(ProbeTest, CrashesOfASoundClusterPassAndExplainTheirGaps) {
   EXPECT_THAT(conclusion.observation.undecided, ::testing::IsEmpty());
   EXPECT_EQ(conclusion.outcome, TestOutcome::kPassed);
   EXPECT_EQ(conclusion.observation.checked.size(), 5U);
-  EXPECT_EQ(AbsencesIn(conclusion.observation).size(), 3U);
+  EXPECT_EQ(std::ranges::count_if(AbsencesIn(conclusion.observation), &Absence::has_left), 3);
   EXPECT_GT(conclusion.LongestGap(), Millis(300));
   for (const ExplainedGap& gap : conclusion.gaps) {
     if (gap.length < Millis(300)) continue;

@@ -22,6 +22,7 @@ namespace quorate::verify {
 namespace {
 
 using Configs = std::map<std::string, std::string>;
+using ListedBroker = kafka::MetadataResponse::MetadataResponseBroker;
 
 constexpr char kMinIsrKey[] = "min.insync.replicas";
 constexpr size_t kUsualReplicas = 3;
@@ -82,7 +83,14 @@ absl::StatusOr<TopicShape> ShapeLike(BrokerChannel& cluster, const std::string& 
 // A topic that cannot spare a replica would hold up a script that checks min.insync.replicas.
 TopicShape UsualShape(BrokerClients& cluster, const std::string& name) {
   TopicShape shape{std::min(cluster.brokers().size(), kUsualReplicas)};
-  const auto trial = CreateTopic(cluster, NewTopicOf(name, 1, shape), /*dry_run=*/true);
+  NewTopic by_default = NewTopicOf(name, 1, shape);
+  by_default.replication_factor = -1;
+  auto trial = CreateTopic(cluster, by_default, /*dry_run=*/true);
+  if (trial.ok() && trial->replication_factor > 1) {
+    shape.replicas = static_cast<size_t>(trial->replication_factor);
+  } else if (!trial.ok()) {
+    trial = CreateTopic(cluster, NewTopicOf(name, 1, shape), /*dry_run=*/true);
+  }
   const size_t highest = std::max<size_t>(shape.replicas - 1, 1);
   if (!trial.ok() || !trial->configs.has_value()) return shape;
   for (const auto& config : *trial->configs) {
@@ -146,17 +154,27 @@ std::map<int32_t, int32_t> LedPartitions(const kafka::MetadataResponse& metadata
 }
 
 // `leader` and the brokers after it, in as many racks as there are.
-std::vector<int32_t> ReplicasLedBy(const kafka::MetadataResponse& metadata, size_t leader,
+std::vector<int32_t> ReplicasLedBy(const std::vector<ListedBroker>& brokers, size_t leader,
                                    size_t count) {
   std::vector<int32_t> replicas;
   std::set<std::optional<std::string>> racks;
-  for (size_t i = 0; i < 2 * metadata.brokers.size() && replicas.size() < count; ++i) {
-    const auto& broker = metadata.brokers[(leader + i) % metadata.brokers.size()];
-    const bool is_welcome = racks.insert(broker.rack).second || i >= metadata.brokers.size();
+  for (size_t i = 0; i < 2 * brokers.size() && replicas.size() < count; ++i) {
+    const ListedBroker& broker = brokers[(leader + i) % brokers.size()];
+    const bool is_welcome = racks.insert(broker.rack).second || i >= brokers.size();
     if (is_welcome && std::ranges::count(replicas, broker.node_id) == 0)
       replicas.push_back(broker.node_id);
   }
   return replicas;
+}
+
+// One to which the cluster has given no replica may be cordoned, and about to be removed.
+std::vector<ListedBroker> BrokersWithReplicas(const kafka::MetadataResponse& metadata) {
+  std::set<int32_t> used;
+  for (const auto& partition : metadata.topics.front().partitions)
+    used.insert(partition.replica_nodes.begin(), partition.replica_nodes.end());
+  std::vector<ListedBroker> brokers = metadata.brokers;
+  std::erase_if(brokers, [&used](const ListedBroker& one) { return !used.contains(one.node_id); });
+  return brokers;
 }
 
 // The cluster's own placement leaves out brokers if its racks differ in size.
@@ -167,15 +185,16 @@ absl::Status AddMissingLeaders(BrokerChannel& cluster, size_t replicas,
   auto& topic = request.topics.emplace_back();
   topic.name = metadata->topics.front().name.value_or("");
   auto& assignments = topic.assignments.emplace();
-  for (size_t i = 0; i < metadata->brokers.size(); ++i) {
-    if (!led.contains(metadata->brokers[i].node_id))
-      assignments.push_back({ReplicasLedBy(*metadata, i, replicas)});
+  const std::vector<ListedBroker> brokers = BrokersWithReplicas(*metadata);
+  for (size_t i = 0; i < brokers.size(); ++i) {
+    if (!led.contains(brokers[i].node_id))
+      assignments.push_back({ReplicasLedBy(brokers, i, replicas)});
   }
   if (assignments.empty()) return absl::OkStatus();
   const size_t count = metadata->topics.front().partitions.size() + assignments.size();
   topic.count = static_cast<int32_t>(count);
   Q_ASSIGN_OR_RETURN(const auto response, cluster.Send(request));
-  // A broker may be cordoned, or the user may lack the ACL. The brokers are then named.
+  // The user may lack the ACL. The brokers are then named.
   if (!CheckEach(response.results).ok()) return absl::OkStatus();
   Q_ASSIGN_OR_RETURN(*metadata, AwaitLeaders(cluster, topic.name, count));
   return absl::OkStatus();
@@ -286,6 +305,13 @@ absl::Status PrepareTopics(BrokerClients& cluster, const TopicWish& wish, ProbeT
     topics->transaction_partitions = topics->partitions;
     topics->transaction_partitions.resize(
         std::min(topics->partitions.size(), kTransactionPartitions));
+  }
+  const std::string name = topics->partitions.front().topic;
+  int64_t retention_ms = -1;
+  if (absl::SimpleAtoi(TopicConfigValue(cluster, name, "retention.ms").value_or(""),
+                       &retention_ms) &&
+      retention_ms >= 0 && retention_ms < kDayMs) {
+    topics->short_retention = absl::StrFormat("retention.ms=%d", retention_ms);
   }
   topics->settings = SettingsText(cluster, metadata.topics.front());
   return absl::OkStatus();

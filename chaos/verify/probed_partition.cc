@@ -53,10 +53,11 @@ void ProbedPartition::OnAcknowledged(int64_t number, int64_t offset) {
 void ProbedPartition::OnReadAttempt(bool has_advanced) {
   const MonoTime now = ground_.loop.Now();
   if (!reader_.trouble().text().empty()) {
-    gaps_.OnError(key_, reader_.trouble().text());
+    gaps_.OnError(key_, reader_.trouble());
   } else if (has_advanced || reader_.position() > last_offset_) {
     gaps_.OnProgress(key_, now);
   }
+  gaps_.OnThrottle(key_, reader_.throttled_until());
   gaps_.Await(key_, now);
 }
 

@@ -52,7 +52,7 @@ void RecordWriter::MaybeSend() {
   const std::optional<ClusterWatcher::Leader> leader = cluster_.LeaderOf(options_.partition);
   if (!leader.has_value()) {
     trouble_.OnNoLeader();
-    return gaps_.OnError(key_, trouble_.text());
+    return gaps_.OnError(key_, trouble_);
   }
   if (now < retry_at_ && leader == called_) return;
   called_ = leader;
@@ -94,7 +94,12 @@ void RecordWriter::Produce(const Endpoint& broker) {
       broker, kProbeProduceVersion, request,
       [this, sent_at = ground_.loop.Now()](const absl::StatusOr<kafka::ProduceResponse>& response) {
         is_calling_ = false;
-        if (response.ok()) return OnProduced(sent_at, ProducedIn(*response));
+        if (response.ok()) {
+          OnProduced(sent_at, ProducedIn(*response));
+          if (response->throttle_time_ms > 0)
+            gaps_.OnThrottle(key_, ground_.loop.Now() + Millis(response->throttle_time_ms));
+          return;
+        }
         trouble_.OnFailure(response.status());
         if (!is_idempotent_) Abandon();
         BackOff();
@@ -139,7 +144,7 @@ void RecordWriter::BackOff() {
     why_not_idempotent_ = trouble_.text();
     trouble_ = ClientTrouble();
   }
-  gaps_.OnError(key_, trouble_.text());
+  gaps_.OnError(key_, trouble_);
   // An idle or expired connection is replaced at once.
   const MonoTime now = ground_.loop.Now();
   retry_at_ = now + (retry_at_ + kWriterBackoff * 10 < now ? Micros(0) : kWriterBackoff);

@@ -17,6 +17,7 @@ namespace {
 constexpr Micros kCrashEvidence = Millis(500);
 // Leaders move so long before a broker leaves, and after it has returned, without further cause.
 constexpr Micros kBeforeDeparture = std::chrono::seconds(15);
+constexpr Micros kLeastPause = std::chrono::seconds(1);
 constexpr Micros kSameMove = std::chrono::seconds(1);
 
 std::string PlanDuration(Micros time) {
@@ -39,6 +40,7 @@ std::string RecordedPlan(const Observation& observation) {
   const std::vector<Absence> absences = AbsencesIn(observation);
   MonoTime end = observation.time.begin;
   for (const Absence& absence : absences) {
+    if (!absence.has_left() && absence.end - absence.begin < kLeastPause) continue;
     const auto node =
         std::ranges::find(observation.brokers, absence.broker) - observation.brokers.begin() + 1;
     steps.emplace(

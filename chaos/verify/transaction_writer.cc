@@ -117,6 +117,7 @@ void TransactionWriter::End() {
         const Step then = [this, commits] {
           ledger_.End(commits ? TransactionOutcome::kCommitted : TransactionOutcome::kAborted);
           trouble_.Clear();
+          OnSuccess();
           After(is_finishing_ ? Micros(0) : kTransactionPause, [this] { Begin(); });
         };
         // An earlier attempt may have committed it.

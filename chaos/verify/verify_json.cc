@@ -12,8 +12,9 @@ using nlohmann::json;
 
 // In the order of their enums.
 constexpr std::array kOutcomeNames = {"passed", "failed", "inconclusive"};
-constexpr std::array kCauseNames = {"test-stalled", "leader-left", "leader-moved", "follower-left",
-                                    "fault",        "error",       "slow"};
+constexpr std::array kCauseNames = {"test-stalled", "throttled",     "leader-left",
+                                    "leader-moved", "follower-left", "silent",
+                                    "fault",        "error",         "slow"};
 constexpr std::array kEventNames = {"unreachable",  "silent",   "reachable",
                                     "unlisted",     "listed",   "new-address",
                                     "leader-moved", "left-isr", "joined-isr"};
@@ -86,6 +87,8 @@ std::string ConclusionJson(const Conclusion& conclusion) {
                     {"violations", violations},
                     {"least_gap_ms", seen.least_gap / Millis(1)},
                     {"longest_gap_ms", conclusion.LongestGap() / Millis(1)},
+                    {"longest_commit_stall_ms", seen.commit_stall.length() / Millis(1)},
+                    {"longest_transaction_stall_ms", seen.transaction_stall.length() / Millis(1)},
                     {"gaps", gaps},
                     {"omitted_gaps", seen.omitted_gaps},
                     {"events", events},

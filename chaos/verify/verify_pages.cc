@@ -130,6 +130,7 @@ std::string ConclusionHtml(const Conclusion& conclusion, const std::string& subj
   };
   for (const Violation& one : seen.violations.kept()) add_card("", KindName(one.kind), one.text);
   for (const std::string& why : seen.undecided) add_card("ok", "inconclusive", why);
+  for (const std::string& note : conclusion.Notes()) add_card("ok", "note", note);
   for (const std::string& what : seen.not_checked) add_card("ok", "not checked", what);
   std::vector<std::vector<std::string>> gaps;
   for (const ExplainedGap& gap : conclusion.gaps) {

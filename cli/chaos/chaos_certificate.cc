@@ -137,7 +137,7 @@ int RunCertificate(const CertificateOptions& options) {
   TreatHangupAsTermination();
   if (!own) {
     subject = options.quickstart ? ClusterSubject::AttachToQuickstart()
-                                 : ClusterSubject::StandBefore(options, seed);
+                                 : ClusterSubject::StandBefore(options, seed, stop);
   }
   if (!subject.ok()) {
     const bool has_none = options.quickstart && absl::IsNotFound(subject.status());
@@ -154,7 +154,10 @@ int RunCertificate(const CertificateOptions& options) {
     AddMetadataOffsets(place, &result->observation);
   }
   if (!own) LeaveCluster(*subject, name, result.ok() && result->outcome.violation_count > 0);
-  if (absl::IsCancelled(result.status())) return kExitInterrupted;
+  if (absl::IsCancelled(result.status())) {
+    SayOnStderr("Interrupted: there is no verdict");
+    return kExitInterrupted;
+  }
   if (!result.ok()) {
     ReportError("the test did not finish", result.status());
     if (options.output != "json")

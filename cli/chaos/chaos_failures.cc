@@ -177,7 +177,7 @@ FailureKind Failures::OfStep(const chaos::PlanStep& step) {
   if (step.kind == chaos::PlanStep::Kind::kRule)
     return Rule(step.title, with_names(step.what), step.life);
   const ChaosEvent event{step.what, with_names(step.target), step.anyway, step.timing};
-  return {step.title, [this, event] { return Do(event); }, step.timing.duration};
+  return {step.title, [this, event] { return Do(event); }, step.timing.duration, step.is_fault()};
 }
 
 std::string Failures::Partition() {

@@ -29,7 +29,8 @@ struct FailureKind {
   std::string what;  // a sentence
   // Does it, to whomever chance says; returns what was done. ERRORS: why it cannot be.
   std::function<absl::StatusOr<std::string>()> run;
-  Micros duration{0};  // for which it goes on afterwards
+  Micros duration{0};    // for which it goes on afterwards
+  bool is_fault = true;  // It may only end one.
 };
 
 // Whether a test of the cluster itself can take this step of a plan. ERRORS: kInvalidArgument.

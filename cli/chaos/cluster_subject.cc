@@ -4,17 +4,20 @@
 
 #include <algorithm>
 #include <chrono>
+#include <set>
 #include <vector>
 
 #include "absl/strings/str_format.h"
 #include "admin/deleted_topics.h"
 #include "admin/features.h"
+#include "admin/quorum.h"
 #include "admin/topics.h"
 #include "base/posix/own_binary.h"
 #include "base/posix/posix_clock.h"
 #include "base/status_macros.h"
 #include "cli/chaos/chaos_options.h"
 #include "cli/chaos/probe_session.h"
+#include "cli/terminal/output.h"
 #include "client/blocking/admin_client.h"
 #include "cluster/kept_clusters.h"
 #include "cluster/quickstart/quickstart_client.h"
@@ -41,6 +44,16 @@ absl::StatusOr<std::vector<NodeId>> BrokerIdsOf(const ClusterSubject& subject) {
   return ids;
 }
 
+absl::StatusOr<std::set<NodeId>> VotersOf(const ClusterSubject& subject) {
+  Q_ASSIGN_OR_RETURN(const auto client, ConnectPast(subject));
+  Q_ASSIGN_OR_RETURN(const QuorumView quorum, DescribeQuorum(*client));
+  std::set<NodeId> ids;
+  for (const QuorumReplicaView& one : quorum.replicas) {
+    if (one.voter) ids.emplace(one.node_id);
+  }
+  return ids;
+}
+
 }  // namespace
 
 absl::StatusOr<ClusterSubject> ClusterSubject::StartOwn(const CertificateOptions& options) {
@@ -64,7 +77,7 @@ absl::StatusOr<ClusterSubject> ClusterSubject::StartOwn(const CertificateOptions
 }
 
 absl::StatusOr<ClusterSubject> ClusterSubject::StandBefore(const CertificateOptions& options,
-                                                           uint64_t seed) {
+                                                           uint64_t seed, StopSignal& stop) {
   ClusterSubject subject;
   Q_ASSIGN_OR_RETURN(subject.brokers,
                      ClusterAccess::ByFile(options.bootstrap, options.command_config));
@@ -83,9 +96,11 @@ absl::StatusOr<ClusterSubject> ClusterSubject::StandBefore(const CertificateOpti
   host.proxy.seed = seed;
   subject.has_processes = !options.node_program.empty();
   if (subject.has_processes) {
-    subject.program = std::make_shared<NodeProgram>(options.node_program);
-    Q_RETURN_IF_ERROR(subject.program->Check());
     host.ordered_nodes = BrokerIdsOf(subject).value_or(std::vector<NodeId>());
+    std::set<NodeId> nodes = VotersOf(subject).value_or(std::set<NodeId>());
+    nodes.insert(host.ordered_nodes.begin(), host.ordered_nodes.end());
+    subject.program = std::make_shared<NodeProgram>(options.node_program, nodes, stop, SayOnStderr);
+    Q_RETURN_IF_ERROR(subject.program->Check());
     host.order_node = [program = subject.program](NodeId node, const std::string& order) {
       return program->Run(node, order);
     };

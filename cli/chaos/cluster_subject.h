@@ -27,7 +27,7 @@ struct ClusterSubject {
   static absl::StatusOr<ClusterSubject> AttachToQuickstart();
   // Starts a proxy before the cluster of --bootstrap-server.
   static absl::StatusOr<ClusterSubject> StandBefore(const CertificateOptions& options,
-                                                    uint64_t seed);
+                                                    uint64_t seed, StopSignal& stop);
 
   // The workload authenticates through the proxy as the user who asks the brokers past it.
   absl::StatusOr<sim::WorkloadAccess> WorkloadAccess() const;

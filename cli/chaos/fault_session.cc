@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <set>
 #include <utility>
 
 #include "absl/strings/str_format.h"
@@ -9,6 +10,7 @@
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "chaos/results/timeline_html.h"
+#include "chaos/verify/absence.h"
 #include "cli/chaos/probe_session.h"
 #include "cli/terminal/output.h"
 
@@ -21,6 +23,26 @@ constexpr Micros kRecoveryTimeout = std::chrono::seconds(60);
 constexpr Micros kHealthTimeout = std::chrono::seconds(20);
 // Between two steps of a plan that does not say how long to wait.
 constexpr Micros kStepPause = std::chrono::seconds(3);
+
+// A program may exit with 0 without having done anything.
+void DoubtNodeProgram(const std::set<NodeId>& struck, verify::Observation* seen) {
+  std::set<int32_t> missed = seen->disconnected;
+  for (const verify::Absence& absence : verify::AbsencesIn(*seen)) {
+    if (absence.has_left() || absence.end - absence.begin >= std::chrono::seconds(2))
+      missed.insert(absence.broker);
+  }
+  for (const NodeId node : struck) {
+    if (std::ranges::count(seen->brokers, node.value()) == 0) {
+      seen->not_checked.push_back(absl::StrFormat(
+          "whether the node program affected controller %d, which clients do not see",
+          node.value()));
+    } else if (!missed.contains(node.value())) {
+      seen->undecided.push_back(absl::StrFormat(
+          "the node program reported success for broker %d, but that broker never left",
+          node.value()));
+    }
+  }
+}
 
 }  // namespace
 
@@ -112,16 +134,18 @@ absl::Status FaultSession::StartWatcher() {
 }
 
 absl::Status FaultSession::Inject(const FailureKind& kind) {
-  workload_->OnFailure(kind.what);
+  if (kind.is_fault) workload_->OnFailure(kind.what);
   const MonoTime begin = clock_.Now();
   const absl::StatusOr<std::string> done = kind.run();
-  if (done.ok()) {
+  if (done.ok() && kind.is_fault) {
     faults_.push_back({begin, std::max(clock_.Now(), begin + kind.duration), kind.what});
-  } else {
+  } else if (kind.is_fault) {
     ++refused_[kind.what];
   }
   Say(absl::StrFormat("%s  %-8s  %s: %s", chaos::MinutesText((begin - begin_) / Millis(1)),
-                      done.ok() ? absl::StrFormat("fault %d", faults_.size()) : "skipped",
+                      !done.ok()      ? "skipped"
+                      : kind.is_fault ? absl::StrFormat("fault %d", faults_.size())
+                                      : "",
                       kind.what, done.ok() ? *done : std::string(done.status().message())));
   return done.status();
 }
@@ -225,6 +249,7 @@ FaultSession::Result FaultSession::ResultOf(sim::WorkloadOutcome outcome) {
   }
   seen.undecided = undecided_;
   seen.not_checked = not_checked_;
+  if (subject_.program != nullptr) DoubtNodeProgram(subject_.program->struck(), &seen);
   if (faults_.empty()) seen.undecided.emplace_back("no fault was injected");
   if (!subject_.has_processes && options_.plan.empty())
     seen.not_checked.emplace_back("faults of nodes, which need --node-program");

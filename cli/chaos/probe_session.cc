@@ -80,6 +80,14 @@ void ProbeSession::ShowProgress(const char* stage) {
     const verify::TimeBase& time = probe_->cluster().time();
     for (; shown_events_ < timeline.events().size(); ++shown_events_) {
       const verify::ClusterEvent& event = timeline.events()[shown_events_];
+      // A moment of silence is over when it is noticed, and only the report lists it.
+      const auto next = shown_events_ + 1;
+      if (event.kind == verify::ClusterEvent::Kind::kSilent && next < timeline.events().size() &&
+          timeline.events()[next].kind == verify::ClusterEvent::Kind::kReachable &&
+          timeline.events()[next].broker == event.broker) {
+        ++shown_events_;
+        continue;
+      }
       if (event.partition.topic.empty()) lines.push_back(time.Text(event.at) + "  " + event.Text());
     }
     const auto is_up = [](const auto& one) { return one.second.is_listed && !one.second.failure; };
@@ -112,7 +120,8 @@ verify::Observation ProbeSession::Finish() {
   const auto pending = [&] {
     const int64_t now = probe_->audit_progress();
     if (std::exchange(progress, now) != now) deadline = clock_.Now() + kAuditTimeout;
-    return probe_->PendingAudit().text;
+    const verify::Probe::Pending left = probe_->PendingAudit();
+    return left.is_refused ? "" : left.text;
   };
   while (!live_.waiter().Await(pending, kProgressPause).empty() && clock_.Now() < deadline &&
          StopRequests() <= std::max(requests, 1)) {

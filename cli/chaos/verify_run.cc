@@ -15,7 +15,6 @@
 #include "base/posix/posix_random.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
-#include "chaos/verify/absence.h"
 #include "chaos/verify/probe_topics.h"
 #include "chaos/verify/recorded_plan.h"
 #include "chaos/verify/verify_json.h"
@@ -62,6 +61,7 @@ class VerifyRun {
     }
     if (!observation.ok()) {
       CleanUp();
+      for (const std::string& line : Leftovers()) SayOnStderr(line);
       return Fail(observation.status());
     }
     MetadataAddress place = options_.cluster;
@@ -116,6 +116,10 @@ class VerifyRun {
                                           probe.partitions.front().topic, topics_.settings,
                                           probe.acks == 1 ? "1" : "all")));
     for (const std::string& what : topics_.not_checked) SayOnStderr("Skipping " + Printable(what));
+    if (!topics_.short_retention.empty()) {
+      SayOnStderr("warning: the test is inconclusive if " + Printable(topics_.short_retention) +
+                  " deletes records before it ends");
+    }
     if (!topics_.may_delete) SayOnStderr("note: this user may not delete the test's topics");
     return probe;
   }
@@ -173,9 +177,11 @@ class VerifyRun {
     absl::StatusOr<BlockingBrokers> brokers =
         BlockingBrokers::Connect(reachable_, client_.timeout_ms);
     absl::Status deleted = brokers.status();
-    for (const std::string& group : groups_) {
-      // Without the ACL, or without a coordinator, the others would fail too.
-      if (!brokers.ok() || !DeleteGroup(*brokers, group).ok()) break;  // Their offsets expire.
+    // Without the ACL, or without a coordinator, the other groups would fail too.
+    while (brokers.ok() && !groups_.empty()) {
+      const absl::Status status = DeleteGroup(*brokers, groups_.back());
+      if (!status.ok() && kafka::CarriedError(status) != kafka::KafkaError::kGroupIdNotFound) break;
+      groups_.pop_back();
     }
     if (brokers.ok())
       deleted = DeleteTopics(*brokers, topics_.created, /*permanently=*/true).status();
@@ -184,6 +190,18 @@ class VerifyRun {
     if (!topics_.created.empty())
       SayOnStderr("note: the test's topics were not deleted: " +
                   Printable(std::string(deleted.message())));
+  }
+
+  std::vector<std::string> Leftovers() const {
+    const char* const label = keeps_evidence_ ? "kept as evidence; to delete it: " : "to delete: ";
+    std::vector<std::string> lines;
+    lines.reserve(groups_.size() + topics_.created.size());
+    // A group may vanish with the topic of its offsets.
+    for (const std::string& group : groups_)
+      lines.push_back(label + Suggest(client_, Suggestion("group delete {group} --yes", group)));
+    for (const std::string& topic : topics_.created)
+      lines.push_back(label + Suggest(client_, Suggestion("topic delete {topic} --yes", topic)));
+    return lines;
   }
 
   // A command that shows the violation; empty if there is none.
@@ -220,15 +238,8 @@ class VerifyRun {
       counts.push_back(
           absl::StrFormat("%d %s", seen.violations.CountOf(kind), verify::KindText(kind)));
     if (!counts.empty()) PrintLine("checked: " + absl::StrJoin(counts, ", "));
-    for (const verify::Absence& absence : verify::AbsencesIn(seen)) {
-      if (absence.is_open)
-        PrintLine(absl::StrFormat("note: broker %d has not returned", absence.broker));
-    }
-    for (const std::string& topic : topics_.created) {
-      PrintLine(absl::StrFormat("%s: %s",
-                                keeps_evidence_ ? "kept as evidence; to delete it" : "to delete",
-                                Suggest(client_, Suggestion("topic delete {topic} --yes", topic))));
-    }
+    for (const std::string& note : conclusion.Notes()) PrintLine("note: " + note);
+    for (const std::string& line : Leftovers()) PrintLine(line);
     PrintDoubts(seen);
     SetLastLine(LastLineTo::kStdout, chaos::ResultLine(conclusion.outcome, conclusion.Summary()));
   }
@@ -242,6 +253,7 @@ class VerifyRun {
     }
     all["name"] = name_;
     all["kept_topics"] = topics_.created;
+    all["kept_groups"] = groups_;
     all["command_exit_code"] = nullptr;
     if (command_.has_value() && command_->exit_code())
       all["command_exit_code"] = *command_->exit_code();

@@ -73,7 +73,7 @@ class StockProducer:
         since = max(sent, self.last.get(message.partition(), sent))
         self.last[message.partition()] = now
         if now - since >= 0.1:
-            self.gaps.append((message.partition(), since, now))
+            self.gaps.append((since, now))
 
     def _write(self):
         while not self.stopping.is_set():
@@ -95,10 +95,6 @@ class StockProducer:
         self.thread.join()
         assert self.producer.flush(PATIENCE) == 0
 
-    def longest(self, begin, end):
-        return max((until - since for _, since, until in self.gaps
-                    if since < end and until > begin), default=0)
-
 
 @pytest.mark.parametrize("version", ["quorate", *KAFKAS])
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGKILL], ids=["stop", "kill"])
@@ -108,7 +104,7 @@ def test_a_rolling_restart_passes_with_the_gaps_of_a_stock_producer(version, num
         named = () if version == "quorate" else ("--bootstrap-controller", controllers)
         with (Verified(cluster.bootstrap, *named) as run,
               StockProducer(cluster.bootstrap, run.topic) as stock):
-            times = restart_each(cluster, run.topic, number)
+            times = restart_each(cluster, run.topic, number, calm_seconds=3)
     for gap in run.report["gaps"]:
         print(gap["time"], gap["kind"], gap["duration_ms"], gap["partitions"], gap["text"],
               gap["errors"], gap["metadata_offset"])
@@ -122,22 +118,24 @@ def test_a_rolling_restart_passes_with_the_gaps_of_a_stock_producer(version, num
             assert stopped - 1 < end and begin < in_sync + 1, gap
         # JVMs that start on two cores make the others slow, but not for this long.
         assert gap["cause"] != "slow" or gap["duration_ms"] < 3000, gap
+    differences = []
     for broker, (stopped, in_sync) in times.items():
-        ours = max((gap["duration_ms"] / 1000 for gap in run.gaps()
-                    if span_of(gap)[0] < in_sync and span_of(gap)[1] > stopped), default=0)
-        theirs = stock.longest(stopped, in_sync)
+        spans = [span_of(gap) for gap in run.gaps()]
+        ours, theirs = (max((end - begin for begin, end in gaps if stopped < end < in_sync),
+                            default=0.1) for gaps in (spans, stock.gaps))
         print(f"{version}, broker {broker}: longest gap {ours:.2f} s, librdkafka {theirs:.2f} s")
-        assert abs(ours - theirs) <= TOLERANCE_S
+        differences.append(abs(ours - theirs))
+    assert max(differences) <= TOLERANCE_S
 
 
 def values_of(bootstrap, topic, partition):
     consumer = Consumer({"bootstrap.servers": bootstrap, "group.id": "reader", "log_level": 0,
-                         "enable.partition.eof": True, "enable.auto.commit": False})
+                         "enable.auto.commit": False})
     with contextlib.closing(consumer):
-        consumer.assign([TopicPartition(topic, partition, -2)])
-        values = []
-        while not (message := consumer.poll(PATIENCE)).error():
-            values.append(message.value())
+        start, end = consumer.get_watermark_offsets(TopicPartition(topic, partition), PATIENCE)
+        consumer.assign([TopicPartition(topic, partition, start)])
+        values = [message.value() for message in consumer.consume(end - start, PATIENCE)]
+    assert len(values) == end - start
     return numbers_in(b" ".join(values))
 
 

@@ -41,7 +41,9 @@ def test_a_rolling_restart_passes_and_leaves_reports_but_no_topics(tmp_path):
         run.check_passed()
         assert "replication factor 3, min.insync.replicas=3," in run.said
         # With all three replicas needed, each restart stops all writes.
-        assert {gap["broker"] for gap in run.gaps(at_least_ms=400)} == {1, 2, 3}, run.gaps()
+        gaps = [gap for gap in run.gaps(at_least_ms=400) if 0 in gap["partitions"]]
+        assert sum(gap["duration_ms"] for gap in gaps) >= 1500, run.gaps()
+        assert {gap["cause"] for gap in gaps} <= {"leader-left", "leader-moved", "follower-left"}
         moves = [event for event in run.report["events"] if event["kind"] == "leader-moved"]
         log = quorate("metadata", "log", "--type", "partition_change", "-o", "json",
                       "--bootstrap-server", cluster.bootstrap)[1]
@@ -106,6 +108,19 @@ def test_it_is_not_green_without_a_failover_or_with_a_failed_command(fixture):
     assert code == 5 and out.startswith("own output\n"), out
     assert "no broker left" in out and "failed with exit code 3" in out
     assert out.splitlines()[-1].startswith("INCONCLUSIVE: 0 violations")
+
+
+def test_a_broker_without_a_test_partition_proves_nothing(fixture):
+    first = fixture.node("1").start()
+    create(first, "test")
+    second = fixture.node("2", node_id=2, controller=first).start()
+    eventually(lambda: first.live_brokers() == {1, 2}, "the broker does not join")
+    with Verified(first.address, "--topic", "test") as run:
+        second.stop()
+        eventually(lambda: first.live_brokers() == {1}, "the broker does not leave")
+        second.start()
+    assert run.code == 5 and "no test partition had" in run.report["inconclusive"][0], run.report
+    assert "broker 2" in run.report["not_checked"][0]
 
 
 def test_the_command_does_not_run_if_the_test_cannot(fixture, tmp_path):
@@ -241,6 +256,15 @@ def test_a_cluster_test_follows_a_plan_and_is_inconclusive_if_its_node_program_f
     assert program.calls() == ["2 pause", "2 resume", "3 kill", "3 start"]
     assert report["transactions_committed"] > 0 and report["gaps"]
     assert "Broker 2</span>" in (tmp_path / "page").read_text()
+
+
+@pytest.mark.slow
+def test_a_node_program_that_does_nothing_proves_nothing():
+    with QuorateCluster(BINARY, 3) as cluster:
+        code, out, _ = quorate("chaos", "run", "--bootstrap-server", cluster.bootstrap,
+                               "--node-program", "/bin/true", "--step", "do kill 1", "--step",
+                               "wait 0s", "--step", "do kill 9", timeout=200)
+    assert code == 5 and "that broker never left" in out and "has no node 9" in out, out
 
 
 def test_an_interrupted_cluster_test_brings_its_nodes_back(tmp_path):

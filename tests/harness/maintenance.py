@@ -69,8 +69,8 @@ def stop_node(node, number=signal.SIGTERM):
     node.process.wait(PATIENCE)
 
 
-def restart_each(cluster, topic, number=signal.SIGTERM, down_seconds=0.5):
-    """Returns when each broker was stopped, and when it was in sync again, by its ID."""
+def restart_each(cluster, topic, number=signal.SIGTERM, down_seconds=0.5, calm_seconds=0):
+    """Returns when each broker was stopped, and when the calm after it ended, by its ID."""
     times = {}
     for node in cluster.nodes:
         began = time.time()
@@ -78,5 +78,6 @@ def restart_each(cluster, topic, number=signal.SIGTERM, down_seconds=0.5):
         time.sleep(down_seconds)  # the duration of the outage
         cluster.launch()
         await_in_sync(cluster, topic, len(cluster.nodes))
+        time.sleep(calm_seconds)
         times[node.node_id] = began, time.time()
     return times
