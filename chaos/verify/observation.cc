@@ -4,13 +4,15 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
-#include "absl/time/time.h"
 #include "base/check.h"
+#include "history/moment.h"
 
 namespace quorate::verify {
 
 std::string TimeBase::Text(MonoTime at) const {
-  return absl::FormatTime("%H:%M:%E3S", absl::FromUnixMillis(WallAt(at)), absl::UTCTimeZone());
+  const std::string with_date = TimeText(WallAt(at));
+  const size_t start = with_date.find('T') + 1;
+  return with_date.substr(start, with_date.find('Z') - start);
 }
 
 std::string SecondsText(Micros time) {
