@@ -32,6 +32,46 @@
 namespace quorate {
 namespace {
 
+// For the commands that remove or grant.
+void RejectEmptyValues(CommandLine* line) {
+  for (const char* path : {"acl suggest",
+                           "user set",
+                           "user delete",
+                           "user disconnect",
+                           "security init",
+                           "why client",
+                           "why group",
+                           "cluster down",
+                           "cluster init",
+                           "transaction abort-hanging",
+                           "quorum remove-voter",
+                           "quota set",
+                           "quota unset",
+                           "token create",
+                           "token renew",
+                           "token expire",
+                           "backup create",
+                           "backup list",
+                           "backup show",
+                           "backup verify",
+                           "backup prune",
+                           "chaos do",
+                           "chaos verify",
+                           "kafka-acls",
+                           "kafka-reassign-partitions",
+                           "schema list",
+                           "schema show",
+                           "schema add",
+                           "schema check",
+                           "schema delete",
+                           "schema compatibility"}) {
+    line->RejectEmptyValues(path);
+  }
+  for (const char* path : {"acl add", "acl remove"}) line->RejectEmptyValues(path, {"--host"});
+  for (const char* path : {"group reset", "group delete-offsets"})
+    line->RejectEmptyValues(path, {"--group"});
+}
+
 int Run(const std::vector<std::string>& words) {
   const std::string version = FullVersion({
 #include "cli/terminal/commit.inc"
@@ -72,43 +112,7 @@ int Run(const std::vector<std::string>& words) {
   RegisterKafkaMetadataShell(root);
   RegisterKafkaReassign(root);
   RegisterHelpCommands(&line, version);
-  // The commands that remove or grant.
-  for (const char* path : {"acl suggest",
-                           "user set",
-                           "user delete",
-                           "user disconnect",
-                           "security init",
-                           "why client",
-                           "why group",
-                           "cluster down",
-                           "cluster init",
-                           "transaction abort-hanging",
-                           "quorum remove-voter",
-                           "quota set",
-                           "quota unset",
-                           "token create",
-                           "token renew",
-                           "token expire",
-                           "backup create",
-                           "backup list",
-                           "backup show",
-                           "backup verify",
-                           "backup prune",
-                           "chaos do",
-                           "chaos verify",
-                           "kafka-acls",
-                           "kafka-reassign-partitions",
-                           "schema list",
-                           "schema show",
-                           "schema add",
-                           "schema check",
-                           "schema delete",
-                           "schema compatibility"}) {
-    line.RejectEmptyValues(path);
-  }
-  for (const char* path : {"acl add", "acl remove"}) line.RejectEmptyValues(path, {"--host"});
-  for (const char* path : {"group reset", "group delete-offsets"})
-    line.RejectEmptyValues(path, {"--group"});
+  RejectEmptyValues(&line);
   return line.Run(words);
 }
 
