@@ -44,7 +44,7 @@ TEST(ParsePlan, GivesStallsAndDelaysADuration) {
   EXPECT_EQ((*plan)[1].timing.Query(), "&for=1m30s&round-trip=1s");
   EXPECT_EQ((*plan)[2].timing.Text(), "");
   for (const char* wrong :
-       {"do kill 2 --for 1s", "do stall-disk 2 --round-trip 1s", "do stall-disk 2 --for",
+       {"do start 2 --for 1s", "do stall-disk 2 --round-trip 1s", "do stall-disk 2 --for",
         "do stall-disk 2 5s", "do stall-disk 2 --for 0s", "do stall-disk 2 --for 25h",
         "do slow-network 2 --round-trip inf"}) {
     EXPECT_FALSE(ParsePlan({wrong}).ok()) << wrong;

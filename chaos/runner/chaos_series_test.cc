@@ -68,7 +68,8 @@ TEST_F(ChaosSeriesTest, HasEachStepHappenWithWhatTheProgramUsesAndEndsTheRules) 
   EXPECT_EQ(Told(), (Lines{"POST /v1/rules?for=3s produce topic=orders -> NOT_ENOUGH_REPLICAS",
                            "POST /v1/rules?for=2s fetch client=a -> delay 1s",
                            "POST /v1/rules?for=2s fetch client=b -> delay 1s",
-                           "POST /v1/nodes/2/kill", "POST /v1/clock?by=+7d", "DELETE /v1/rules"}));
+                           "POST /v1/nodes/2/kill", "POST /v1/clock?by=+7d", "DELETE /v1/rules",
+                           "POST /v1/nodes/all/heal", "POST /v1/nodes/all/start"}));
   ASSERT_EQ(said.size(), 4u);
   EXPECT_TRUE(said[0].starts_with(
       "Writes fail: produce topic=orders -> NOT_ENOUGH_REPLICAS (fault 1 of 4, 0:1"))
@@ -86,7 +87,8 @@ TEST_F(ChaosSeriesTest, LeavesOutWhatCannotHappenAndGoesOn) {
   ASSERT_EQ(said.size(), 6u);
   for (size_t i = 0; i < 5; ++i)
     EXPECT_TRUE(absl::StrContains(said[i], "skipped, because ")) << said[i];
-  EXPECT_EQ(Told(), (Lines{"POST /v1/nodes/2/kill", "DELETE /v1/rules"}));
+  EXPECT_EQ(Told(), (Lines{"POST /v1/nodes/2/kill", "DELETE /v1/rules", "POST /v1/nodes/all/heal",
+                           "POST /v1/nodes/all/start"}));
 }
 
 TEST_F(ChaosSeriesTest, KillsAndPausesTheProgram) {
