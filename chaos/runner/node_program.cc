@@ -41,14 +41,11 @@ std::string NodeProgram::Await(ChildProcess& process, const std::string& call,
 }
 
 absl::Status NodeProgram::Call(NodeId node, const std::string& action) {
-  // A shorter pause looks like a slow response.
-  constexpr Micros kVisiblePause = Millis(5000);
   const bool is_fault = action != "start" && action != "resume";
-  if (action == "resume" && paused_at_.contains(node) &&
-      clock_.Now() - paused_at_.at(node) >= kVisiblePause) {
-    struck_.insert(node);
+  const MonoTime begin = clock_.Now();
+  for (Strike& earlier : strikes_) {
+    if (earlier.node == node && action != "start") earlier.end = std::min(earlier.end, begin);
   }
-  paused_at_.erase(node);
   // Until the call has succeeded, the node may be in any state.
   if (action != "resume") owed_[node] = action == "pause" ? "resume" : "start";
   ChildProcess process({path_, std::to_string(node.value()), action}, /*log_path=*/"");
@@ -59,8 +56,7 @@ absl::Status NodeProgram::Call(NodeId node, const std::string& action) {
     const std::string how = Await(process, call, is_fault);
     if (!process.has_succeeded()) status = absl::FailedPreconditionError(call + ": " + how);
   }
-  if (status.ok() && action == "pause") paused_at_[node] = clock_.Now();
-  if (status.ok() && is_fault && action != "pause") struck_.insert(node);
+  if (status.ok() && is_fault) strikes_.push_back({node, action, begin});
   failure_.Update(status);
   const bool stays_away = action == "halt" || action == "stop" || action == "pause" ||
                           (action == "resume" && owed_.contains(node) && owed_.at(node) != action);
@@ -91,9 +87,9 @@ absl::Status NodeProgram::BringNodesBack() {
                         : absl::FailedPreconditionError(absl::StrJoin(failed, "; "));
 }
 
-std::set<NodeId> NodeProgram::struck() const {
+std::vector<NodeProgram::Strike> NodeProgram::strikes() const {
   const MutexLock lock(&mu_);
-  return struck_;
+  return strikes_;
 }
 
 absl::Status NodeProgram::failure() const {

@@ -12,6 +12,7 @@
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "base/ids.h"
@@ -48,8 +49,14 @@ class NodeProgram {
   absl::Status BringNodesBack();
   // Of the first call that failed.
   absl::Status failure() const;
-  // The nodes that clients must have missed, if the program has done what it was told.
-  std::set<NodeId> struck() const;
+  // A call that has succeeded, and should have taken its node away.
+  struct Strike {
+    NodeId node;
+    std::string action;
+    MonoTime begin;
+    MonoTime end = MonoTime::Max();  // the node's `resume`, or its next such call
+  };
+  std::vector<Strike> strikes() const;
 
  private:
   absl::Status Call(NodeId node, const std::string& action) ABSL_EXCLUSIVE_LOCKS_REQUIRED(mu_);
@@ -64,8 +71,7 @@ class NodeProgram {
   const PosixClock clock_;
   mutable Mutex mu_;
   std::map<NodeId, std::string> owed_ ABSL_GUARDED_BY(mu_);  // the action that brings it back
-  std::map<NodeId, MonoTime> paused_at_ ABSL_GUARDED_BY(mu_);
-  std::set<NodeId> struck_ ABSL_GUARDED_BY(mu_);
+  std::vector<Strike> strikes_ ABSL_GUARDED_BY(mu_);
   absl::Status failure_ ABSL_GUARDED_BY(mu_);
 };
 

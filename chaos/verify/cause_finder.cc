@@ -47,6 +47,11 @@ class CauseFinder {
       if (event.kind == ClusterEvent::Kind::kLeaderMoved && event.partition == gap.partition)
         moves_.push_back(&event);
     }
+    // Once a new leader has ended the gap, a later election is another matter.
+    while (moves_.size() > 1 && moves_.back()->at > gap.end() &&
+           moves_[moves_.size() - 2]->broker != kNoBroker) {
+      moves_.pop_back();
+    }
     // A move that is noticed before the gap may have made this leader the one that failed.
     if (moves_.size() > 1 && moves_.front()->at < gap.begin && moves_.front()->broker != kNoBroker)
       moves_.erase(moves_.begin());
@@ -129,8 +134,11 @@ class CauseFinder {
                                                     absence->end - absence->begin < kNoticeDelay);
     Suspect suspect{is_handover ? Moved() : Left(*absence), since};
     if (!moves_.empty()) {
-      suspect.cause.successor = moves_.back()->broker;
       suspect.cause.metadata_offset = moves_.back()->metadata_offset;
+      const MonoTime later = moves_.back()->at + kNoticeDelay;
+      const Absence* const next = AbsenceOf(moves_.back()->broker, later, later);
+      if (next != nullptr && next->was_unreachable && later < gap_.end())
+        absl::StrAppendFormat(&suspect.cause.text, "; broker %d was unreachable", next->broker);
     }
     return suspect;
   }

@@ -77,11 +77,20 @@ void ClusterTimeline::TakePartition(const PartitionName& name, const Partition& 
                                     MonoTime now) {
   const Partition known = std::exchange(partitions_.at(name), said);
   if (std::ranges::count(recorded_, name) == 0) return;
+  const bool is_reassignment = said.replicas != known.replicas;
+  const auto start = std::ranges::find(starts_, name, &PartitionStart::name);
+  if (start != starts_.end() && said.leader_epoch > known.leader_epoch && !is_reassignment)
+    start->had_election = true;
   if (said.leader != known.leader)
     Record({EventKind::kLeaderMoved, now, said.leader, name, said.leader_epoch, known.leader});
   for (const int32_t id : known.isr) {
     if (!std::ranges::binary_search(said.isr, id))
-      Record({EventKind::kLeftIsr, now, id, name, said.leader_epoch});
+      Record({.kind = EventKind::kLeftIsr,
+              .at = now,
+              .broker = id,
+              .partition = name,
+              .leader_epoch = said.leader_epoch,
+              .is_reassignment = is_reassignment});
   }
   for (const int32_t id : said.isr) {
     if (!std::ranges::binary_search(known.isr, id))
@@ -103,8 +112,7 @@ void ClusterTimeline::Begin() {
   starts_.clear();
   for (const PartitionName& name : recorded_) {
     const Partition* const known = Find(name);
-    if (known != nullptr)
-      starts_.push_back({name, known->leader, known->replicas, known->leader_epoch});
+    if (known != nullptr) starts_.push_back({name, known->leader, known->replicas});
   }
 }
 
@@ -116,8 +124,6 @@ const ClusterTimeline::Partition* ClusterTimeline::Find(const PartitionName& nam
 void ClusterTimeline::Describe(Observation* observation) const {
   for (const int32_t id : std::views::keys(brokers_)) observation->brokers.push_back(id);
   observation->partitions = starts_;
-  for (PartitionStart& start : observation->partitions)
-    start.has_new_epoch = partitions_.at(start.name).leader_epoch > start.leader_epoch;
   observation->events = events_;
   std::ranges::stable_sort(observation->events, {}, &ClusterEvent::at);
 }

@@ -45,7 +45,7 @@ void ClusterWatcher::Begin() {
   time_ = {ground_.loop.Now(), ground_.loop.clock().WallNow()};
   timeline_.Begin();
   stalls_.clear();
-  disconnected_.clear();
+  disconnects_.clear();
 }
 
 void ClusterWatcher::Ask(int32_t id) {
@@ -67,7 +67,7 @@ void ClusterWatcher::OnResponse(int32_t id, MonoTime asked,
   const MonoTime now = ground_.loop.Now();
   // Brokers also close the connections of expired SASL sessions.
   if (!response.ok() && !is_silent && !source.link.is_fresh()) {
-    disconnected_.insert(id);
+    if (disconnects_.size() < ClusterTimeline::kMaxEvents) disconnects_.emplace(id, now);
     return Ask(id);
   }
   source.failure = std::string(response.status().message());
@@ -151,7 +151,7 @@ void ClusterWatcher::Describe(Observation* observation) const {
   observation->time = time_;
   observation->end = ground_.loop.Now();
   observation->stalls = stalls_;
-  observation->disconnected = disconnected_;
+  observation->disconnects = disconnects_;
   timeline_.Describe(observation);
 }
 

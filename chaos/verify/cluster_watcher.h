@@ -11,7 +11,6 @@
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -73,7 +72,7 @@ class ClusterWatcher {
   TimeBase time_;
   MonoTime last_check_;
   std::vector<Span> stalls_;
-  std::set<int32_t> disconnected_;
+  std::multimap<int32_t, MonoTime> disconnects_;
 };
 
 }  // namespace quorate::verify

@@ -32,26 +32,30 @@ int64_t LeaderMovesIn(const Observation& observation) {
                             &ClusterEvent::kind);
 }
 
-// That the test cannot reach a broker may be the fault of its own network, so the metadata has to
-// confirm a departure.
+// That the test cannot reach a broker may be the fault of its own network, and the broker may have
+// had nothing to do with the test. So the metadata has to show what a test partition went through.
 void DoubtFailover(Observation* seen) {
+  if (LeaderMovesIn(*seen) > 0) return;
   std::set<int32_t> departed;
   for (const Absence& absence : AbsencesIn(*seen)) {
     if (absence.has_left()) departed.insert(absence.broker);
   }
-  for (const PartitionStart& one : seen->partitions) {
-    if (one.has_new_epoch && seen->disconnected.contains(one.leader)) departed.insert(one.leader);
+  const auto lost_follower = [&](const ClusterEvent& event) {
+    return event.kind == ClusterEvent::Kind::kLeftIsr && !event.is_reassignment &&
+           departed.contains(event.broker);
+  };
+  const auto elected_again = [&](const PartitionStart& one) {
+    return one.had_election &&
+           (departed.contains(one.leader) || seen->disconnects.contains(one.leader));
+  };
+  if (std::ranges::any_of(seen->events, lost_follower) ||
+      std::ranges::any_of(seen->partitions, elected_again)) {
+    return;
   }
-  const bool is_confirmed =
-      std::ranges::any_of(seen->partitions, &PartitionStart::has_new_epoch) ||
-      std::ranges::count(seen->events, ClusterEvent::Kind::kLeftIsr, &ClusterEvent::kind) > 0;
-  if (LeaderMovesIn(*seen) == 0 && departed.empty()) {
-    seen->undecided.emplace_back("no broker left and no leader moved, so no failover was tested");
-  } else if (LeaderMovesIn(*seen) == 0 && !is_confirmed) {
-    seen->undecided.emplace_back(
-        "a broker was away, but no test partition had an election or lost a replica, so no "
-        "failover was tested");
-  }
+  seen->undecided.emplace_back(
+      departed.empty() ? "no broker left and no leader moved, so no failover was tested"
+                       : "a broker was away, but no test partition had an election or lost a "
+                         "replica for that, so no failover was tested");
 }
 
 }  // namespace

@@ -92,7 +92,11 @@ TEST_F(ConclusionTest, ADepartureCountsOnlyIfTheMetadataConfirmsIt) {
   Happen(1000, kUnreachable, 101);
   Happen(4000, kReachable, 101);
   EXPECT_EQ(ConcludeMaintenance(seen_, std::nullopt).outcome, TestOutcome::kInconclusive);
-  seen_.partitions[0].has_new_epoch = true;
+  Happen(5000, kLeftIsr, 103);
+  seen_.events.back().is_reassignment = true;
+  Happen(6000, kUnreachable, 103);
+  EXPECT_EQ(ConcludeMaintenance(seen_, std::nullopt).outcome, TestOutcome::kInconclusive);
+  seen_.partitions[0].had_election = true;
   EXPECT_EQ(ConcludeMaintenance(seen_, std::nullopt).outcome, TestOutcome::kPassed);
 }
 
@@ -103,6 +107,16 @@ TEST_F(ConclusionTest, ADepartureInTheMiddleOfAGapHasNotCausedIt) {
   seen_.gaps.back().began_rejected = true;
   EXPECT_THAT(ExplainGaps(seen_).at(0).Explanation(),
               ::testing::StartsWith("requests to broker 101 failed; then the leader, broker 101"));
+}
+
+TEST_F(ConclusionTest, EachOfTwoQuickElectionsHasItsOwnGap) {
+  Happen(1000, kLeaderMoved, 102, 101);
+  Happen(1500, kLeaderMoved, 103, 102);
+  Happen(1600, kUnreachable, 103);
+  EXPECT_THAT(CauseOf(990, 120, {"connection failed"}), HasSubstr("from broker 101 to broker 102"));
+  EXPECT_THAT(
+      CauseOf(1450, 9000, {"connection failed"}),
+      HasSubstr("from broker 102 to broker 103 at 00:00:01.500; broker 103 was unreachable"));
 }
 
 TEST_F(ConclusionTest, OfTwoFailuresTheFirstIsTheCause) {

@@ -37,8 +37,7 @@ std::vector<ExplainedGap> ExplainGaps(const Observation& observation) {
       ++first_near;
     const auto is_same = [&](const ExplainedGap& one) {
       return is_near(one.begin + one.length, gap.end()) && one.kind == gap.kind &&
-             one.cause.kind == cause.kind && one.cause.broker == cause.broker &&
-             one.cause.successor == cause.successor && !one.partitions.contains(gap.partition);
+             one.cause.text == cause.text && !one.partitions.contains(gap.partition);
     };
     auto same = std::find_if(explained.begin() + static_cast<ptrdiff_t>(first_near),
                              explained.end(), is_same);

@@ -30,8 +30,7 @@ struct GapCause {
   Kind kind = Kind::kSlow;
   int32_t broker = kNoBroker;  // that left or lost its leadership; else the leader
   std::string text = {};
-  int64_t metadata_offset = -1;   // of the change of leader or ISR; -1: unknown
-  int32_t successor = kNoBroker;  // the new leader
+  int64_t metadata_offset = -1;  // of the change of leader or ISR; -1: unknown
 };
 
 // Gaps of one kind that begin and end together, and have the same cause.

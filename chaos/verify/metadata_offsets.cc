@@ -51,8 +51,8 @@ absl::Status FindMetadataOffsets(MetadataPast& past, Observation* observation) {
   // The events of one response may stem from several records, in any order.
   struct Cursor {
     MonoTime at = MonoTime::Max();  // of that response
-    int64_t end = INT64_MAX;        // Its records are below this offset ...
-    int64_t lowest = INT64_MAX;     // ... and those of earlier ones below this one.
+    int64_t end = INT64_MAX;        // Its records are at most at this offset ...
+    int64_t lowest = INT64_MAX;     // ... and those of earlier ones at this one.
   };
   std::map<int32_t, Cursor> cursors;  // by partition
   for (auto event = observation->events.rbegin(); event != observation->events.rend(); ++event) {
@@ -61,7 +61,10 @@ absl::Status FindMetadataOffsets(MetadataPast& past, Observation* observation) {
     Cursor& cursor = cursors[event->partition.index];
     if (std::exchange(cursor.at, event->at) != event->at) cursor.end = cursor.lowest;
     const auto found = std::find_if(logged.rbegin(), logged.rend(), [&](const LoggedChange& one) {
-      return one.offset < cursor.end && Decides(one, *event);
+      // Its epoch identifies a leader change.
+      const bool is_earlier =
+          event->kind == ClusterEvent::Kind::kLeaderMoved || one.offset <= cursor.end;
+      return is_earlier && Decides(one, *event);
     });
     if (found == logged.rend()) continue;
     event->metadata_offset = found->offset;

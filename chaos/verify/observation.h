@@ -7,6 +7,7 @@
 
 #include <array>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -56,6 +57,7 @@ struct ClusterEvent {
   int32_t previous_leader = kNoBroker;
   std::string address = {};      // the new one
   int64_t metadata_offset = -1;  // of the record that decided it; -1: unknown
+  bool is_reassignment = false;  // The partition's replicas have changed too.
 
   // "broker 2 is unreachable"
   std::string Text() const;
@@ -66,8 +68,7 @@ struct PartitionStart {
   PartitionName name;
   int32_t leader = kNoBroker;
   std::vector<int32_t> replicas = {};
-  int32_t leader_epoch = -1;
-  bool has_new_epoch = false;  // at the end of the test
+  bool had_election = false;  // during the test: a new leader epoch without a reassignment
 };
 
 // A time in which one partition made no progress.
@@ -145,8 +146,8 @@ struct Observation {
   TimeBase time;
   MonoTime end;
   std::vector<int32_t> brokers;  // all that were seen, ascending
-  // Those that closed a connection. One that restarts at once may leave no other trace.
-  std::set<int32_t> disconnected;
+  // When each one closed a connection. One that restarts at once may leave no other trace.
+  std::multimap<int32_t, MonoTime> disconnects;
   std::vector<PartitionStart> partitions;
   std::vector<ClusterEvent> events;  // by time
   Micros least_gap{0};               // shorter waits are not gaps

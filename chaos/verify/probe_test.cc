@@ -98,7 +98,8 @@ TEST(ProbeTest, AClusterThatStaysDownHasOpenGapsAndNoLoss) {
   const Conclusion conclusion = cluster.Finish();
   EXPECT_EQ(conclusion.outcome, TestOutcome::kInconclusive);
   EXPECT_THAT(conclusion.observation.undecided,
-              ::testing::ElementsAre(HasSubstr("could not be read back")));
+              ::testing::ElementsAre(HasSubstr("could not be read back"),
+                                     HasSubstr("no test partition had an election")));
   EXPECT_TRUE(std::ranges::any_of(conclusion.gaps, &ExplainedGap::is_open));
 }
 

@@ -24,24 +24,40 @@ constexpr Micros kHealthTimeout = std::chrono::seconds(20);
 // Between two steps of a plan that does not say how long to wait.
 constexpr Micros kStepPause = std::chrono::seconds(3);
 
-// A program may exit with 0 without having done anything.
-void DoubtNodeProgram(const std::set<NodeId>& struck, verify::Observation* seen) {
-  std::set<int32_t> missed = seen->disconnected;
-  for (const verify::Absence& absence : verify::AbsencesIn(*seen)) {
-    if (absence.has_left() || absence.end - absence.begin >= std::chrono::seconds(2))
-      missed.insert(absence.broker);
-  }
-  for (const NodeId node : struck) {
-    if (std::ranges::count(seen->brokers, node.value()) == 0) {
-      seen->not_checked.push_back(absl::StrFormat(
-          "whether the node program affected controller %d, which clients do not see",
-          node.value()));
-    } else if (!missed.contains(node.value())) {
+bool HasShown(const NodeProgram::Strike& strike, const verify::Observation& seen,
+              const std::vector<verify::Absence>& absences) {
+  // The watcher notices a closed connection with its next request.
+  const MonoTime end = std::min(strike.end, seen.end) + Millis(500);
+  const bool is_pause = strike.action == "pause";
+  const auto [first, last] = seen.disconnects.equal_range(strike.node.value());
+  const bool has_closed = std::any_of(
+      first, last, [&](const auto& one) { return one.second >= strike.begin && one.second < end; });
+  return (has_closed && !is_pause) ||
+         std::ranges::any_of(absences, [&](const verify::Absence& one) {
+           return one.broker == strike.node.value() && one.begin < end && one.end > strike.begin &&
+                  (is_pause || one.has_left());
+         });
+}
+
+// A program may exit with 0 without having done anything, so each call needs its own evidence.
+void DoubtNodeProgram(const NodeProgram& program, verify::Observation* seen) {
+  // A shorter pause may fall between two requests of the watcher.
+  constexpr Micros kVisiblePause = std::chrono::seconds(2);
+  const std::vector<verify::Absence> absences = verify::AbsencesIn(*seen);
+  std::set<std::string> unseen;
+  for (const NodeProgram::Strike& strike : program.strikes()) {
+    if (HasShown(strike, *seen, absences)) continue;
+    const std::string call = absl::StrFormat("`%d %s`", strike.node.value(), strike.action);
+    const bool is_broker = std::ranges::count(seen->brokers, strike.node.value()) > 0;
+    if (!is_broker || (strike.action == "pause" && strike.end - strike.begin < kVisiblePause)) {
+      unseen.insert("the effect of the node program's " + call + ", which clients cannot see");
+    } else {
       seen->undecided.push_back(absl::StrFormat(
-          "the node program reported success for broker %d, but that broker never left",
-          node.value()));
+          "the node program reported success for %s at %s, but that broker never left", call,
+          seen->time.Text(strike.begin)));
     }
   }
+  seen->not_checked.insert(seen->not_checked.end(), unseen.begin(), unseen.end());
 }
 
 }  // namespace
@@ -249,7 +265,7 @@ FaultSession::Result FaultSession::ResultOf(sim::WorkloadOutcome outcome) {
   }
   seen.undecided = undecided_;
   seen.not_checked = not_checked_;
-  if (subject_.program != nullptr) DoubtNodeProgram(subject_.program->struck(), &seen);
+  if (subject_.program != nullptr) DoubtNodeProgram(*subject_.program, &seen);
   if (faults_.empty()) seen.undecided.emplace_back("no fault was injected");
   if (!subject_.has_processes && options_.plan.empty())
     seen.not_checked.emplace_back("faults of nodes, which need --node-program");

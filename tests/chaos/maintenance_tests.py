@@ -102,8 +102,9 @@ def test_a_rolling_restart_passes_with_the_gaps_of_a_stock_producer(version, num
     with three_nodes(version) as cluster:
         controllers = ",".join(node.controller_address for node in cluster.nodes)
         named = () if version == "quorate" else ("--bootstrap-controller", controllers)
-        with (Verified(cluster.bootstrap, *named) as run,
-              StockProducer(cluster.bootstrap, run.topic) as stock):
+        with Verified(cluster.bootstrap, *named) as run, contextlib.ExitStack() as stack:
+            stock = [stack.enter_context(StockProducer(cluster.bootstrap, run.topic))
+                     for _ in range(3)]
             times = restart_each(cluster, run.topic, number, calm_seconds=3)
     for gap in run.report["gaps"]:
         print(gap["time"], gap["kind"], gap["duration_ms"], gap["partitions"], gap["text"],
@@ -120,11 +121,13 @@ def test_a_rolling_restart_passes_with_the_gaps_of_a_stock_producer(version, num
         assert gap["cause"] != "slow" or gap["duration_ms"] < 3000, gap
     differences = []
     for broker, (stopped, in_sync) in times.items():
-        spans = [span_of(gap) for gap in run.gaps()]
-        ours, theirs = (max((end - begin for begin, end in gaps if stopped < end < in_sync),
-                            default=0.1) for gaps in (spans, stock.gaps))
-        print(f"{version}, broker {broker}: longest gap {ours:.2f} s, librdkafka {theirs:.2f} s")
-        differences.append(abs(ours - theirs))
+        ours, *theirs = (
+            max((end - begin for begin, end in gaps if stopped < end < in_sync), default=0.1)
+            for gaps in ([span_of(gap) for gap in run.gaps()], *(one.gaps for one in stock)))
+        print(f"{version}, broker {broker}: longest gap {ours:.2f} s, librdkafka",
+              *(f"{one:.2f}" for one in theirs))
+        # A producer that asks the restarting broker for metadata waits for it, by chance.
+        differences.append(abs(ours - min(theirs)))
     assert max(differences) <= TOLERANCE_S
 
 

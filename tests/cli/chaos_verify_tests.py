@@ -263,8 +263,8 @@ def test_a_node_program_that_does_nothing_proves_nothing():
     with QuorateCluster(BINARY, 3) as cluster:
         code, out, _ = quorate("chaos", "run", "--bootstrap-server", cluster.bootstrap,
                                "--node-program", "/bin/true", "--step", "do kill 1", "--step",
-                               "wait 0s", "--step", "do kill 9", timeout=200)
-    assert code == 5 and "that broker never left" in out and "has no node 9" in out, out
+                               "do pause 2 --for 3s", "--step", "do kill 9", timeout=200)
+    assert code == 5 and out.count("that broker never left") == 2 and "has no node 9" in out, out
 
 
 def test_an_interrupted_cluster_test_brings_its_nodes_back(tmp_path):
