@@ -299,6 +299,7 @@ TEST_F(GroupViewTest, AsksForBothTypesOfGroup) {
   using Request = kafka::ConsumerGroupDescribeRequest;
   using enum KafkaError;
   kafka::ApiVersionsResponse apis;
+  apis.is_quorate = true;
   apis.api_keys.push_back({Request::kApiKey, 0, 1});
   brokers[2].Say<kafka::ApiVersionsRequest>(apis);
   kafka::OffsetFetchResponse offsets;
@@ -326,6 +327,7 @@ TEST_F(GroupViewTest, AsksForBothTypesOfGroup) {
 
 TEST_F(GroupViewTest, AShareGroupHasStartOffsetsAndTheLagThatItsCoordinatorReports) {
   kafka::ApiVersionsResponse apis;
+  apis.is_quorate = true;
   for (const int16_t key :
        {kafka::ConsumerGroupDescribeRequest::kApiKey, kafka::ShareGroupDescribeRequest::kApiKey,
         kafka::DescribeShareGroupOffsetsRequest::kApiKey})
