@@ -117,6 +117,10 @@ def test_a_rolling_restart_passes_with_the_gaps_of_a_stock_producer(version, num
         if gap["cause"] in ("leader-left", "follower-left"):
             stopped, in_sync = times[gap["broker"]]
             assert stopped - 1 < end and begin < in_sync + 1, gap
+        if gap["cause"] == "leader-left":
+            election = next(event for event in run.report["events"]
+                            if event["metadata_offset"] == gap["metadata_offset"])
+            assert datetime.datetime.fromisoformat(election["time"]).timestamp() < end + 0.5, gap
         # JVMs that start on two cores make the others slow, but not for this long.
         assert gap["cause"] != "slow" or gap["duration_ms"] < 3000, gap
     differences = []
@@ -127,8 +131,11 @@ def test_a_rolling_restart_passes_with_the_gaps_of_a_stock_producer(version, num
         print(f"{version}, broker {broker}: longest gap {ours:.2f} s, librdkafka",
               *(f"{one:.2f}" for one in theirs))
         # A producer that asks the restarting broker for metadata waits for it, by chance.
-        differences.append(abs(ours - min(theirs)))
+        differences.append(ours - min(theirs))
     assert max(differences) <= TOLERANCE_S
+    # A Kafka 3.3 broker accepts connections before it responds, and librdkafka then recovers up to
+    # two seconds after the election. There, only the elections above limit the gaps from below.
+    assert version == "3.3.2" or min(differences) >= -TOLERANCE_S
 
 
 def values_of(bootstrap, topic, partition):
