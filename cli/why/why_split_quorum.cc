@@ -13,6 +13,7 @@
 #include "admin/configs.h"
 #include "base/status_macros.h"
 #include "cli/why/why.h"
+#include "client/blocking/admin_client.h"
 #include "cluster/quorum_client.h"
 #include "diagnosis/membership_findings.h"
 #include "diagnosis/quorum_findings.h"
