@@ -39,7 +39,7 @@ def test_timed_events_delay_writes_and_lose_none(fixture):
             check(took >= least, f"{event}: {took}")
         check(run(READ).split() == ["1", "2", "3", "4"], "records were lost")
         rejected = run('"$quorate" chaos do reset-links 1 --for 1s 2>&1', 2)
-        check("only to stall-disk and slow-network" in rejected, rejected)
+        check("reset-links: --for applies only to" in rejected, rejected)
         check("empty" in run('"$quorate" chaos do stall-disk 1 --for "" 2>&1', 2), "--for")
 
 
