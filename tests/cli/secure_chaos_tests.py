@@ -113,7 +113,8 @@ def test_secure_chaos_run_finds_doubles(fixture):
         }
         while write careless false && write careful true; do :; done""")
     verdict = json.loads(shell(fixture, """
-        "$quorate" chaos run --secure --nodes 1 --minutes 0.25 --plan plan -o json --shrink-minutes 0 \
+        "$quorate" chaos run --secure --nodes 1 --minutes 0.25 --plan plan -o json \
+          --shrink-minutes 0 \
           --setup '"$quorate" topic create careless >&2; "$quorate" topic create careful >&2' \
           -- bash writer 2>said""", 4))
     found = [(one["kind"], one["topic"]) for one in verdict["findings"]]
