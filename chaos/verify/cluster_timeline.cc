@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "base/check.h"
-#include "proto/kafka/error.h"
 
 namespace quorate::verify {
 
@@ -26,11 +25,10 @@ void ClusterTimeline::OnMetadata(int32_t source, const kafka::MetadataResponse& 
   View said;
   for (const auto& broker : response.brokers)
     said.brokers[broker.node_id] = {broker.host, broker.port};
+  deletions_.OnMetadata(source, response, now);
   for (const auto& topic : response.topics) {
-    if (!recorded_.empty() && topic.name == recorded_.front().topic) {
-      const bool is_unknown = topic.error_code == Code(kafka::KafkaError::kUnknownTopicOrPartition);
-      unknown_since_ = is_unknown ? std::optional(unknown_since_.value_or(now)) : std::nullopt;
-    }
+    // The partitions of its successor are not the test's.
+    if (deletions_.Of(topic.name.value_or("")).has_value()) continue;
     for (const auto& one : topic.partitions) {
       Partition& partition = said.partitions[{topic.name.value_or(""), one.partition_index}];
       partition = {std::max(one.leader_id, kNoBroker), one.leader_epoch, one.replica_nodes,

@@ -19,6 +19,7 @@
 
 #include "base/network.h"
 #include "chaos/verify/observation.h"
+#include "chaos/verify/topic_deletions.h"
 #include "proto/kafka/messages/metadata.h"
 
 namespace quorate::verify {
@@ -57,8 +58,7 @@ class ClusterTimeline {
   const std::map<int32_t, Broker>& brokers() const { return brokers_; }
   // Null if no response has had it.
   const Partition* Find(const PartitionName& name) const;
-  // Since when every response has said that a recorded topic does not exist.
-  std::optional<MonoTime> unknown_since() const { return unknown_since_; }
+  const TopicDeletions& deletions() const { return deletions_; }
   // In the order in which they were noticed.
   const std::vector<ClusterEvent>& events() const { return events_; }
   // Fills in the brokers, the partitions at Begin, and the events.
@@ -82,7 +82,7 @@ class ClusterTimeline {
   std::map<PartitionName, Partition> partitions_;
   std::vector<PartitionStart> starts_;
   std::vector<ClusterEvent> events_;
-  std::optional<MonoTime> unknown_since_;
+  TopicDeletions deletions_;
 };
 
 }  // namespace quorate::verify

@@ -11,7 +11,7 @@
 namespace quorate::verify {
 namespace {
 
-constexpr int16_t kWatchMetadataVersion = 9;
+constexpr int16_t kWatchMetadataVersion = 10;  // the first with topic IDs
 constexpr Micros kLeastPollPause = Millis(100);
 constexpr Micros kPollPausePerBroker = Millis(30);
 // A new connection needs several round trips for TLS and SASL.
@@ -84,6 +84,7 @@ void ClusterWatcher::OnResponse(int32_t id, MonoTime asked,
   if (response.ok()) {
     source.fastest = std::min(source.fastest, now - asked);
     timeline_.OnMetadata(id, *response, now);
+    known_as_of_ = std::max(known_as_of_, asked);
   }
   AskLater(id);
   for (const int32_t broker : std::views::keys(timeline_.brokers())) {

@@ -42,6 +42,8 @@ class ClusterWatcher {
   Endpoint AnyBroker();
   const ClusterTimeline& timeline() const { return timeline_; }
   const TimeBase& time() const { return time_; }
+  // When the latest request that has a response was sent.
+  MonoTime known_as_of() const { return known_as_of_; }
   // Which listed broker has not responded to its last request, and why; empty if all have.
   std::string NotResponding() const;
 
@@ -70,6 +72,7 @@ class ClusterWatcher {
   std::map<int32_t, Source> sources_;
   size_t turn_ = 0;
   TimeBase time_;
+  MonoTime known_as_of_;
   MonoTime last_check_;
   std::vector<Span> stalls_;
   std::multimap<int32_t, MonoTime> disconnects_;

@@ -142,15 +142,39 @@ void Probe::BeginAudit() {
   for (PartitionReader& auditor : transaction_auditors_) auditor.Start();
 }
 
+std::optional<TopicDeletions::Deletion> Probe::DeletionOf(
+    const std::vector<PartitionName>& topic) const {
+  return cluster_.timeline().deletions().Of(topic.front().topic);
+}
+
 Probe::Pending Probe::PendingAudit() {
-  const std::optional<MonoTime> unknown_since = cluster_.timeline().unknown_since();
-  if (unknown_since.has_value() && ground_.loop.Now() - *unknown_since >= kUnknownForGood) {
-    return {
-        absl::StrFormat("the topic %s has been gone since %s, with all its records: somebody "
-                        "has deleted it, or the cluster has lost its metadata",
-                        options_.partitions.front().topic, cluster_.time().Text(*unknown_since)),
-        true};
+  const MonoTime now = ground_.loop.Now();
+  for (const auto* const topic : {&options_.partitions, &options_.transaction_partitions}) {
+    const std::optional<TopicDeletions::Deletion> deletion = DeletionOf(*topic);
+    if (!deletion.has_value()) continue;
+    const std::string text = absl::StrFormat(
+        "the topic %s has been gone since %s, with all its records%s: somebody has deleted it, or "
+        "the cluster has lost its metadata",
+        topic->front().topic, cluster_.time().Text(deletion->since),
+        deletion->is_recreated ? ", and a new one has its name" : "");
+    // The other topic may still show a violation.
+    const bool awaits_records = topic != &options_.partitions && !AreRecordsAudited();
+    if (awaits_records) break;
+    return {text, deletion->is_recreated || now - deletion->since >= kUnknownForGood};
   }
+  if (Pending reads = PendingReads(); !reads.text.empty()) return reads;
+  // Otherwise the audit may have read a topic that was created a moment ago.
+  read_back_at_ = read_back_at_.value_or(now);
+  if (cluster_.known_as_of() < *read_back_at_) return {"no broker has sent metadata", false, true};
+  return {};
+}
+
+bool Probe::AreRecordsAudited() const {
+  return std::ranges::all_of(partitions_,
+                             [](const ProbedPartition& one) { return one.ledger().is_audited(); });
+}
+
+Probe::Pending Probe::PendingReads() {
   for (const ProbedPartition& one : partitions_) {
     if (one.ledger().is_audited()) continue;
     const std::string what = one.name().ToString() + " could not be read back";
@@ -181,6 +205,27 @@ int64_t Probe::audit_progress() const {
   return progress;
 }
 
+void Probe::JudgeRecords(Observation* observation) const {
+  using enum Violation::Kind;
+  if (AreRecordsAudited()) observation->checked = {kLost, kDuplicated, kReordered};
+  int64_t expired = 0;
+  for (const ProbedPartition& one : partitions_)
+    expired += one.ledger().Judge(&observation->violations);
+  if (expired > 0) {
+    observation->undecided.push_back(
+        Counted(expired, "record") +
+        " could not be read back, because the log start offset had passed them");
+  }
+  if (!has_commits_) return;
+  if (std::ranges::all_of(committers_, &OffsetCommitter::is_audited))
+    observation->checked.insert(kOffsetWentBack);
+  for (const OffsetCommitter& committer : committers_) {
+    committer.Judge(&observation->violations);
+    observation->commit_stall =
+        std::ranges::max(observation->commit_stall, committer.LongestStall(), {}, &Span::length);
+  }
+}
+
 Observation Probe::Finish() {
   QCHECK(audit_began_.has_value());
   Observation observation;
@@ -189,30 +234,15 @@ Observation Probe::Finish() {
   std::erase_if(observation.stalls, [this](const Span& one) { return one.begin >= *audit_began_; });
   observation.figures = figures();
   observation.not_checked = not_checked_;
-  using enum Violation::Kind;
-  const auto is_audited = [](const ProbedPartition& one) { return one.ledger().is_audited(); };
-  if (std::ranges::all_of(partitions_, is_audited))
-    observation.checked = {kLost, kDuplicated, kReordered};
-  int64_t expired = 0;
-  for (const ProbedPartition& one : partitions_)
-    expired += one.ledger().Judge(&observation.violations);
-  if (expired > 0) {
-    observation.undecided.push_back(
-        Counted(expired, "record") +
-        " could not be read back, because the log start offset had passed them");
+  if (const auto deletion = DeletionOf(options_.partitions); deletion.has_value()) {
+    // No broker is to blame for them.
+    std::erase_if(observation.gaps,
+                  [&](const PartitionGap& gap) { return gap.end() >= deletion->since; });
+  } else {
+    JudgeRecords(&observation);
   }
-  // The deletion of a topic also deletes its offsets.
-  if (has_commits_ && !cluster_.timeline().unknown_since().has_value()) {
-    if (std::ranges::all_of(committers_, &OffsetCommitter::is_audited))
-      observation.checked.insert(kOffsetWentBack);
-    for (const OffsetCommitter& committer : committers_) {
-      committer.Judge(&observation.violations);
-      observation.commit_stall =
-          std::ranges::max(observation.commit_stall, committer.LongestStall(), {}, &Span::length);
-    }
-  }
-  if (has_transactions()) {
-    if (transactions_.is_audited()) observation.checked.insert(kBrokenTransaction);
+  if (has_transactions() && !DeletionOf(options_.transaction_partitions).has_value()) {
+    if (transactions_.is_audited()) observation.checked.insert(Violation::Kind::kBrokenTransaction);
     transactions_.Judge(&observation.violations);
     observation.transaction_stall = transaction_writer_.LongestStall();
   }

@@ -67,6 +67,12 @@ class Probe {
 
  private:
   PartitionReader::Options TransactionAuditOptions(size_t lane);
+  // The same as PendingAudit, but without a look at the metadata.
+  Pending PendingReads();
+  std::optional<TopicDeletions::Deletion> DeletionOf(const std::vector<PartitionName>& topic) const;
+  bool AreRecordsAudited() const;
+  // Also the offsets of the groups, which the deletion of a topic deletes with it.
+  void JudgeRecords(Observation* observation) const;
   bool has_transactions() const { return !transaction_auditors_.empty(); }
 
   const ProbeOptions options_;
@@ -81,6 +87,7 @@ class Probe {
   int64_t transaction_cut_ = 0;
   bool has_commits_ = false;
   std::optional<MonoTime> audit_began_;
+  std::optional<MonoTime> read_back_at_;
   std::vector<std::string> not_checked_;
 };
 

@@ -12,6 +12,7 @@ import pytest
 from harness.command import BINARY, quorate
 from harness.fixture import create, produce_lines
 from harness.maintenance import Verified, await_in_sync, restart_each, stop_node
+from harness.ports import free_ports
 from harness.quorate_peer import QuorateCluster
 from harness.relay import KAFKA_2_3, TRANSACTION_KEYS, RelayedCluster
 from harness.security.secured import Entrance
@@ -88,6 +89,20 @@ def test_a_loss_is_named_with_a_command_that_shows_it(fixture):
                            capture_output=True, text=True)
     assert shown.stdout == "0\n" and "error" not in shown.stderr, shown
     assert run.topic in run.report["kept_topics"]
+
+
+@pytest.mark.parametrize("suffix", ["", "-transactions"])
+def test_a_topic_that_is_deleted_and_created_again_is_no_loss(fixture, suffix):
+    node = fixture.node().start()
+    with Verified(node.address, "--max-gap", "10s") as run:
+        topic = run.topic + suffix
+        assert quorate("topic", "delete", topic, "--yes", "--bootstrap-server", node.address)[0] == 0
+        create(node, topic)
+        node.stop()
+        node.start()
+    assert (run.code, run.report["violations"]) == (5, []), run.report
+    reason = run.report["inconclusive"][0]
+    assert f"{topic} has been gone" in reason and "a new one has its name" in reason
 
 
 def read(node, topic):
@@ -217,6 +232,34 @@ def test_a_user_with_few_acls_tests_what_they_allow(way, tmp_path):
             assert run.code == 0 and run.report["offsets_committed"] > 0, run.said
             (skipped,) = run.report["not_checked"]
             assert "TRANSACTIONAL_ID_AUTHORIZATION_FAILED" in skipped
+
+
+@pytest.mark.slow
+def test_a_rolling_restart_passes_with_mutual_tls(tmp_path):
+    made = tmp_path / "security"
+    cluster = QuorateCluster(BINARY, 3)
+    ports = dict(zip(cluster.nodes, free_ports(3), strict=True))
+    servers = ",".join(f"localhost:{port}" for port in ports.values())
+    assert quorate("security", "init", made, "--user", "tester", "--servers", servers)[0] == 0
+    plain = cluster.properties
+
+    def with_mutual_tls(node):
+        values, own = plain(node), made / f"node-{node.node_id}"
+        for key in ("listeners", "advertised.listeners"):
+            values[key] += f",SSL://localhost:{ports[node]}"
+        values["listener.security.protocol.map"] += ",SSL:SSL"
+        return values | {"ssl.keystore.type": "PEM", "ssl.keystore.location": own / "server.pem",
+                         "ssl.truststore.type": "PEM", "ssl.client.auth": "required",
+                         "ssl.truststore.location": own / "clients.pem"}
+
+    cluster.properties = with_mutual_tls
+    config = made / "users" / "tester" / "client.properties"
+    with cluster, Verified(servers, "--command-config", config) as run:
+        restart_each(cluster, run.topic, signal.SIGKILL)
+    run.check_passed()
+    left = {event["broker"] for event in run.report["events"] if event["kind"] == "unreachable"}
+    assert left == {1, 2, 3}, run.report["events"]
+    assert {gap["cause"] for gap in run.gaps(at_least_ms=400)} <= {"leader-left", "follower-left"}
 
 
 class NodeProgram:
