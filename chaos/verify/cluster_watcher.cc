@@ -53,6 +53,11 @@ void ClusterWatcher::Ask(int32_t id) {
   if (id == kNoBroker && std::ranges::any_of(timeline_.brokers(), responds)) return AskLater(id);
   const Endpoint address = id == kNoBroker ? bootstrap_[turn_++ % bootstrap_.size()]
                                            : timeline_.brokers().at(id).address;
+  // A broker can restart between two requests.
+  if (sources_.at(id).failure.empty() && sources_.at(id).link.is_broken() &&
+      disconnects_.size() < ClusterTimeline::kMaxEvents) {
+    disconnects_.emplace(id, ground_.loop.Now());
+  }
   const auto done = [this, id, asked = ground_.loop.Now()](
                         const absl::StatusOr<kafka::MetadataResponse>& response) {
     OnResponse(id, asked, response);
@@ -66,10 +71,7 @@ void ClusterWatcher::OnResponse(int32_t id, MonoTime asked,
   const bool is_silent = absl::IsDeadlineExceeded(response.status());
   const MonoTime now = ground_.loop.Now();
   // Brokers also close the connections of expired SASL sessions.
-  if (!response.ok() && !is_silent && !source.link.is_fresh()) {
-    if (disconnects_.size() < ClusterTimeline::kMaxEvents) disconnects_.emplace(id, now);
-    return Ask(id);
-  }
+  if (!response.ok() && !is_silent && !source.link.is_fresh()) return Ask(id);
   source.failure = std::string(response.status().message());
   const bool was_slow = response.ok() && !source.link.is_fresh() &&
                         (now - asked - kSlowResponse) / 2 > source.fastest;

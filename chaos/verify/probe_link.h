@@ -45,6 +45,8 @@ class ProbeLink {
   }
   // Whether the last call was the first one of its connection.
   bool is_fresh() const { return is_fresh_; }
+  // Whether the connection of the last call has ended since.
+  bool is_broken() const { return peer_ != nullptr && peer_->broken(); }
 
  private:
   sim::KafkaPeer& PeerAt(const Endpoint& to);

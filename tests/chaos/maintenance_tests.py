@@ -32,8 +32,6 @@ from harness.relay import RelayedCluster
 from harness.wait import eventually
 
 pytestmark = pytest.mark.slow
-KAFKAS = [pytest.param(version, marks=pytest.mark.kafka_peer)
-          for version in ("3.3.2", "3.9.1", "4.4.0")]
 TOLERANCE_S = 0.2
 # Fewer partitions to move and to recover, on a small machine.
 SMALL = {"offsets.topic.num.partitions": 6, "transaction.state.log.num.partitions": 6}
@@ -96,16 +94,20 @@ class StockProducer:
         assert self.producer.flush(PATIENCE) == 0
 
 
-@pytest.mark.parametrize("version", ["quorate", *KAFKAS])
-@pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGKILL], ids=["stop", "kill"])
-def test_a_rolling_restart_passes_with_the_gaps_of_a_stock_producer(version, number):
+@pytest.mark.parametrize("version, number, down_seconds", [
+    *(pytest.param(version, number, 0.5, id=f"{version}-{name}",
+                   marks=() if version == "quorate" else pytest.mark.kafka_peer)
+      for version in ("quorate", "3.3.2", "3.9.1", "4.4.0")
+      for name, number in (("stop", signal.SIGTERM), ("kill", signal.SIGKILL))),
+    pytest.param("3.3.2", signal.SIGKILL, 13, id="3.3.2-late", marks=pytest.mark.kafka_peer)])
+def test_a_rolling_restart_passes_with_the_gaps_of_a_stock_producer(version, number, down_seconds):
     with three_nodes(version) as cluster:
         controllers = ",".join(node.controller_address for node in cluster.nodes)
         named = () if version == "quorate" else ("--bootstrap-controller", controllers)
         with Verified(cluster.bootstrap, *named) as run, contextlib.ExitStack() as stack:
             stock = [stack.enter_context(StockProducer(cluster.bootstrap, run.topic))
                      for _ in range(3)]
-            times = restart_each(cluster, run.topic, number, calm_seconds=3)
+            times = restart_each(cluster, run.topic, number, down_seconds, calm_seconds=3)
     for gap in run.report["gaps"]:
         print(gap["time"], gap["kind"], gap["duration_ms"], gap["partitions"], gap["text"],
               gap["errors"], gap["metadata_offset"])
@@ -133,9 +135,11 @@ def test_a_rolling_restart_passes_with_the_gaps_of_a_stock_producer(version, num
         # A producer that asks the restarting broker for metadata waits for it, by chance.
         differences.append(ours - min(theirs))
     assert max(differences) <= TOLERANCE_S
-    # A Kafka 3.3 broker accepts connections before it responds, and librdkafka then recovers up to
-    # two seconds after the election. There, only the elections above limit the gaps from below.
-    assert version == "3.3.2" or min(differences) >= -TOLERANCE_S
+    # A Kafka 3.3 broker that restarts within its old session accepts connections without
+    # responding. When it is fenced, librdkafka drops that connection together with the new leader
+    # that it has just learned, and has to ask again. Only the elections bound these gaps below.
+    loses_leader = (version, number) == ("3.3.2", signal.SIGKILL) and down_seconds < 9
+    assert loses_leader or min(differences) >= -TOLERANCE_S
 
 
 def values_of(bootstrap, topic, partition):

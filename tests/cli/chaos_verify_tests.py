@@ -96,7 +96,8 @@ def test_a_topic_that_is_deleted_and_created_again_is_no_loss(fixture, suffix):
     node = fixture.node().start()
     with Verified(node.address, "--max-gap", "10s") as run:
         topic = run.topic + suffix
-        assert quorate("topic", "delete", topic, "--yes", "--bootstrap-server", node.address)[0] == 0
+        done = quorate("topic", "delete", topic, "--yes", "--bootstrap-server", node.address)
+        assert done[0] == 0, done
         create(node, topic)
         node.stop()
         node.start()
@@ -229,7 +230,7 @@ def test_a_user_with_few_acls_tests_what_they_allow(way, tmp_path):
         for _ in range(2 if way == "certificate" else 1):  # Its own records do not disturb it.
             with Verified(*access[1:], "--topic", f"{way}-test", "--prefix", way) as run:
                 cluster.restart()
-            assert run.code == 0 and run.report["offsets_committed"] > 0, run.said
+            assert run.code == 0 and run.report["offsets_committed"] > 0, run.report["inconclusive"]
             (skipped,) = run.report["not_checked"]
             assert "TRANSACTIONAL_ID_AUTHORIZATION_FAILED" in skipped
 
@@ -244,12 +245,11 @@ def test_a_rolling_restart_passes_with_mutual_tls(tmp_path):
     plain = cluster.properties
 
     def with_mutual_tls(node):
-        values, own = plain(node), made / f"node-{node.node_id}"
+        values, own = plain(node), made / "node-1"  # Its certificate names localhost.
         for key in ("listeners", "advertised.listeners"):
             values[key] += f",SSL://localhost:{ports[node]}"
         values["listener.security.protocol.map"] += ",SSL:SSL"
-        return values | {"ssl.keystore.type": "PEM", "ssl.keystore.location": own / "server.pem",
-                         "ssl.truststore.type": "PEM", "ssl.client.auth": "required",
+        return values | {"ssl.client.auth": "required", "ssl.keystore.location": own / "server.pem",
                          "ssl.truststore.location": own / "clients.pem"}
 
     cluster.properties = with_mutual_tls
@@ -313,7 +313,9 @@ def test_a_node_program_that_does_nothing_proves_nothing():
 def test_an_interrupted_cluster_test_brings_its_nodes_back(tmp_path):
     with QuorateCluster(BINARY, 3) as cluster:
         program = NodeProgram(tmp_path, cluster)
-        with subprocess.Popen([*program.argv, "--step", "do pause 3 --for 1h"]) as process:
+        # Under nohup, the command would inherit that the signal is ignored, and rightly go on.
+        with subprocess.Popen(["env", "--default-signal=HUP", *program.argv, "--step",
+                               "do pause 3 --for 1h"]) as process:
             eventually(program.calls, "no node is paused", 60)
             process.send_signal(signal.SIGHUP)
         assert (process.returncode, program.calls()) == (130, ["3 pause", "3 resume"])
