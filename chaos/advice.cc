@@ -120,8 +120,9 @@ constexpr Row kUnknown = {
 
 // The remedies from kRemedies on are the same in every library.
 constexpr std::string_view kGeneralAdvice[] = {
-    "the write was rejected, and the application continued: check the delivery result of each "
-    "record (a flush alone does not). On an error, retry or exit before the offset is committed, "
+    "the write was rejected or timed out, and the application continued: check the delivery result "
+    "of each record (a flush alone does not). On an error, retry or exit before the offset is "
+    "committed, "
     "or write to a dead-letter topic (--results A+B)",
     "commit an offset only after the database has committed its result and those of all earlier "
     "inputs; a failed database write must not be skipped",

@@ -52,7 +52,8 @@ absl::StatusOr<SharedBytes> AnswerAddresses::Edited(int16_t version, const Share
 }
 
 absl::StatusOr<SharedBytes> AnswerAddresses::Pass(ApiKey api, int16_t version,
-                                                  const SharedBytes& frame) {
+                                                  const SharedBytes& frame,
+                                                  const std::string& coordinator_key) {
   const auto replace_all = [this](auto* nodes) -> absl::StatusOr<bool> {
     for (auto& node : *nodes) Q_RETURN_IF_ERROR(Replace(node.node_id, &node));
     return !nodes->empty();
@@ -78,11 +79,13 @@ absl::StatusOr<SharedBytes> AnswerAddresses::Pass(ApiKey api, int16_t version,
             topic_names_[topic.topic_id.ToBytes()] = *topic.name;
           }
         }
+        lingering_.Pass(clock_.Now(), response);
         return replace_all(&response->brokers);
       });
     case ApiKey::kFindCoordinator:
       return Edited<kafka::FindCoordinatorResponse>(
           version, frame, [&](auto* response) -> absl::StatusOr<bool> {
+            lingering_.Pass(clock_.Now(), coordinator_key, response);
             if (version < 4) Q_RETURN_IF_ERROR(Replace(response->node_id, response));
             Q_RETURN_IF_ERROR(replace_all(&response->coordinators).status());
             return true;

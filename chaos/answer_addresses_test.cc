@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "base/posix/posix_clock.h"
 #include "chaos/message_reading.h"
 #include "proto/kafka/messages/share_acknowledge.h"
 #include "proto/kafka/messages/share_fetch.h"
@@ -18,7 +19,13 @@ int32_t PortOfNewLeader() {
   kafka::Writer out;
   EncodeResponseHeader(out, kApi, 1, 1);
   response.Encode(out, 1);
-  AnswerAddresses addresses([](int32_t, const Endpoint&) { return Endpoint{"proxy", 7000}; });
+  const PosixClock clock;
+  LingeringBrokers lingering;
+  AnswerAddresses addresses(
+      [](int32_t, const Endpoint&) {
+        return Endpoint{"proxy", 7000};
+      },
+      &clock, &lingering);
   const auto passed = addresses.Pass(kApi, 1, SharedBytes::FromString(out.ToString()));
   return ReadAnswer<Response>(passed.value(), 1).value_or(response).node_endpoints.at(0).port;
 }

@@ -1,6 +1,7 @@
 #include "chaos/control.h"
 
 #include <algorithm>
+#include <map>
 #include <nlohmann/json.hpp>
 #include <utility>
 #include <vector>
@@ -244,10 +245,16 @@ void ChaosControl::HandleNode(const HttpMessage& request, const std::string& pat
     return reply(
         ErrorResponse(absl::InvalidArgumentError("POST " + std::string(kNodes) + "2/kill")));
   }
-  if (hands_.order_node == nullptr) return reply(ErrorResponse(NotOurs()));
-  const absl::StatusOr<EventTiming> timing = ParseEventTiming(
-      parts[1], QueryOf(request.target, "for"), QueryOf(request.target, "round-trip"));
+  const bool is_outage = parts[1] == "outage";
+  if (hands_.order_node == nullptr && !is_outage) return reply(ErrorResponse(NotOurs()));
+  std::map<std::string, std::string> options;
+  for (const char* const option : kEventOptions) options[option] = QueryOf(request.target, option);
+  const absl::StatusOr<EventTiming> timing = ParseEventTiming(parts[1], options);
   if (!timing.ok()) return reply(ErrorResponse(timing.status()));
+  if (node == kAllNodes && timing->linger > Micros(0)) {
+    return reply(ErrorResponse(
+        absl::InvalidArgumentError("--linger needs a broker that is left to send metadata")));
+  }
   // Who has several orders for one event tells of it by himself.
   const bool breaks = parts[1] != "start" && parts[1] != "resume" && parts[1] != "heal" &&
                       QueryOf(request.target, "quiet") != "1";
@@ -255,12 +262,15 @@ void ChaosControl::HandleNode(const HttpMessage& request, const std::string& pat
       breaks ? absl::StrFormat("%s %s%s", parts[1],
                                node == kAllNodes ? "all nodes" : "node " + parts[0], timing->Text())
              : "";
+  auto done = [this, what, node, timing = *timing,
+               reply = std::move(reply)](const absl::Status& status) mutable {
+    if (status.ok()) proxy_->OnDeparture(node, timing);
+    if (status.ok() && !what.empty()) proxy_->witness().OnFailure(what, timing.span());
+    reply(status.ok() ? Say(json::object()) : ErrorResponse(status));
+  };
+  if (is_outage) return done(proxy_->BeginOutage(node, timing->duration));
   const bool anyway = QueryOf(request.target, "anyway") == "1";
-  hands_.order_node(node, parts[1], anyway, *timing,
-                    [this, what, reply = std::move(reply)](const absl::Status& status) mutable {
-                      if (status.ok() && !what.empty()) proxy_->witness().OnFailure(what);
-                      reply(status.ok() ? Say(json::object()) : ErrorResponse(status));
-                    });
+  hands_.order_node(node, parts[1], anyway, *timing, std::move(done));
 }
 
 }  // namespace quorate::chaos

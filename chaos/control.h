@@ -17,6 +17,7 @@
 //                                     fill-disk, slow-disk, reset-links, heal; ?anyway=1 if too few
 //                                     are left
 //   POST   /v1/nodes/2/stall-disk?for=5s, /v1/nodes/2/slow-network?for=5s&round-trip=300ms
+//   POST   /v1/nodes/all/outage?for=70s, /v1/nodes/2/kill?for=40s&linger=9s (chaos/event_timing.h)
 //
 // Answers are JSON; those that refuse have an "error". Only programs of this machine are heard.
 //

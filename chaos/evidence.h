@@ -147,6 +147,7 @@ struct Evidence {
   std::map<PartitionKey, int64_t> fetched;       // the offset after the last one that a client got
   std::map<PartitionKey, MonoTime> end_lookups;  // when a client last asked for the latest offset
   std::map<PartitionKey, MonoTime> first_end_lookups;
+  std::set<PartitionKey> start_lookups;  // a client has asked for the earliest offset
   std::set<std::string> transactional_ids;
   std::map<std::string, int32_t> transactional_clients;  // the last that wrote with each of those
   bool has_consumers = false;

@@ -70,7 +70,12 @@ std::string Finding::ToString() const {
                              topic, them);
       break;
     case Kind::kSkipped:
-      text = absl::StrFormat("Data loss: consumer %s skipped %s of %s", reader, count, topic);
+      text =
+          is_note
+              ? absl::StrFormat(
+                    "Consumer %s passed over %s of %s by its own seek, and the results are right",
+                    reader, count, topic)
+              : absl::StrFormat("Data loss: consumer %s skipped %s of %s", reader, count, topic);
       break;
     case Kind::kUnprocessed:
       text = absl::StrFormat("Data loss: %s %s %s, but %s has no output for %s", consumer,
@@ -127,6 +132,8 @@ std::vector<Finding> Findings::Take() {
       finding.left_out = left_out_[{found.topic, found.reader}];
     }
     finding.advice = AdviceFor(finding.remedy, finding.client.software);
+    if (found.is_note && found.kind == Finding::Kind::kSkipped)
+      finding.advice = "nothing, if it keeps its own position, as it would for a changelog";
     all.push_back(std::move(finding));
   }
   std::stable_sort(all.begin(), all.end(),

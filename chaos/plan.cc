@@ -1,20 +1,23 @@
 #include "chaos/plan.h"
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "absl/status/status.h"
 #include "absl/strings/ascii.h"
+#include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
+#include "base/check.h"
 #include "base/printable.h"
-#include "base/random.h"
 #include "base/status_macros.h"
 #include "chaos/jump.h"
 #include "chaos/results/poison.h"
 #include "chaos/rule.h"
+#include "chaos/service/error_response.h"
 
 namespace quorate::chaos {
 namespace {
@@ -25,7 +28,8 @@ constexpr char kExpected[] =
     "'add RULE', 'do EVENT TARGET', 'wait 30s', 'clock +7d', 'input backlog', 'program kill', "
     "'program "
     "kill-before|kill-after REQUEST', 'program pause|zombie|delay-kill 10s', the same with "
-    "'service NAME' for 'program', or 'dependency NAME disconnect|lose|outage 5s' is expected";
+    "'service NAME' for 'program', or 'dependency NAME disconnect|lose|outage 5s|error 5s' is "
+    "expected";
 
 // "RULE --for 30s"; the rule may stand in quotes, as it has to in a shell.
 absl::Status ParseRuleStep(std::string text, PlanStep* step) {
@@ -56,17 +60,18 @@ absl::Status ParseEventStep(std::vector<std::string> words, PlanStep* step) {
   step->kind = PlanStep::Kind::kEvent;
   step->what = words[1];
   step->target = words[2];
-  std::string duration =
-      step->what == "stall-disk" || step->what == "slow-network" ? kEventDuration : "";
-  std::string round_trip;
+  std::map<std::string, std::string> options;
+  if (step->what == "stall-disk" || step->what == "slow-network") options["for"] = kEventDuration;
   for (size_t i = 3; i < words.size(); i += 2) {
-    if (i + 1 == words.size() || (words[i] != "--for" && words[i] != "--round-trip")) {
+    const auto is_named = [&](const char* name) { return words[i] == std::string("--") + name; };
+    if (i + 1 == words.size() || std::ranges::none_of(kEventOptions, is_named)) {
       return absl::InvalidArgumentError(
-          "only --for 5s, --round-trip 300ms and --anyway may follow the target");
+          "only --anyway, and with a value --" +
+          absl::StrJoin(kEventOptions, ", --", absl::StreamFormatter()) + " may follow the target");
     }
-    (words[i] == "--for" ? duration : round_trip) = words[i + 1];
+    options[words[i].substr(2)] = words[i + 1];
   }
-  Q_ASSIGN_OR_RETURN(step->timing, ParseEventTiming(step->what, duration, round_trip));
+  Q_ASSIGN_OR_RETURN(step->timing, ParseEventTiming(step->what, options));
   return absl::OkStatus();
 }
 
@@ -92,11 +97,17 @@ absl::Status ParseDependencyStep(const std::vector<std::string>& words, PlanStep
   step->kind = PlanStep::Kind::kDependency;
   step->target = words[1];
   step->what = words[2];
-  const bool is_outage = words.size() == 4 && step->what == "outage" &&
-                         absl::ParseDuration(words[3], &step->time) &&
-                         step->time > absl::ZeroDuration();
+  const bool has_status = words.size() == 6 && step->what == "error" && words[4] == "--status";
+  if (step->what == "error") step->http_status = kUnavailableStatus;
+  if (has_status && !(absl::SimpleAtoi(words[5], &step->http_status) && step->http_status >= 400 &&
+                      step->http_status <= 599)) {
+    return absl::InvalidArgumentError("--status: an HTTP status from 400 to 599 is expected");
+  }
+  const bool lasts =
+      (words.size() == 4 || has_status) && (step->what == "outage" || step->what == "error") &&
+      absl::ParseDuration(words[3], &step->time) && step->time > absl::ZeroDuration();
   const bool is_once = words.size() == 3 && (step->what == "disconnect" || step->what == "lose");
-  return is_outage || is_once ? absl::OkStatus() : absl::InvalidArgumentError(kExpected);
+  return lasts || is_once ? absl::OkStatus() : absl::InvalidArgumentError(kExpected);
 }
 
 absl::Status ParseStep(const std::string& line, PlanStep* step) {
@@ -140,31 +151,80 @@ absl::Status ParseStep(const std::string& line, PlanStep* step) {
   return absl::InvalidArgumentError(kExpected);
 }
 
+// Takes the lines of a plan, one after the other.
+class PlanReader {
+ public:
+  absl::Status Read(const std::string& text) {
+    const std::vector<std::string> words = absl::StrSplit(text, ' ', absl::SkipWhitespace());
+    const std::string line = absl::StrJoin(words, " ");
+    if (line.empty() || line[0] == '#') {
+      title_ = line.empty() ? "" : std::string(absl::StripLeadingAsciiWhitespace(line.substr(1)));
+      return absl::OkStatus();
+    }
+    if (words[0] == "begin" || line == "end") return ReadBoundary(words);
+    if (words[0] == "nodes") {
+      const bool is_valid = words.size() == 2 && absl::SimpleAtoi(words[1], &nodes_) &&
+                            nodes_ >= 1 && nodes_ <= kMaxPlanNodes;
+      return is_valid ? absl::OkStatus() : absl::InvalidArgumentError("1 to 9 nodes are expected");
+    }
+    PlanStep step;
+    Q_RETURN_IF_ERROR(ParseStep(text, &step));
+    step.line = text;
+    step.title = title_.empty() ? line : std::exchange(title_, "");
+    step.scenario = scenario_;
+    step.continues = std::exchange(has_step_, !scenario_.empty());
+    steps_.push_back(std::move(step));
+    return absl::OkStatus();
+  }
+
+  const std::string& open_scenario() const { return scenario_; }
+  const std::vector<PlanStep>& steps() const { return steps_; }
+  int nodes() const { return nodes_; }
+
+ private:
+  absl::Status ReadBoundary(const std::vector<std::string>& words) {
+    const bool begins = words[0] == "begin";
+    if (begins && words.size() == 1) return absl::InvalidArgumentError("the scenario needs a name");
+    if (begins != scenario_.empty()) {
+      return absl::InvalidArgumentError(begins ? "the scenario before it has no `end`"
+                                               : "no scenario has begun");
+    }
+    scenario_ = absl::StrJoin(words.begin() + 1, words.end(), " ");
+    has_step_ = false;
+    return absl::OkStatus();
+  }
+
+  std::vector<PlanStep> steps_;
+  std::string title_;
+  std::string scenario_;
+  bool has_step_ = false;  // in the open scenario
+  int nodes_ = 0;
+};
+
 }  // namespace
 
 absl::StatusOr<std::vector<PlanStep>> ParsePlan(const std::vector<std::string>& lines) {
-  std::vector<PlanStep> plan;
-  std::string title;
+  PlanReader reader;
   for (size_t i = 0; i < lines.size(); ++i) {
-    const std::vector<std::string> words = absl::StrSplit(lines[i], ' ', absl::SkipWhitespace());
-    const std::string line = absl::StrJoin(words, " ");
-    if (line.empty() || line[0] == '#') {
-      title = line.empty() ? "" : std::string(absl::StripLeadingAsciiWhitespace(line.substr(1)));
-      continue;
-    }
-    PlanStep step;
-    if (const absl::Status parsed =
-            ParseStep(std::string(absl::StripAsciiWhitespace(lines[i])), &step);
-        !parsed.ok()) {
+    const std::string line(absl::StripAsciiWhitespace(lines[i]));
+    if (const absl::Status read = reader.Read(line); !read.ok()) {
       return absl::InvalidArgumentError(
-          absl::StrFormat("line %d, '%s': %s", i + 1, Printable(line), parsed.message()));
+          absl::StrFormat("line %d, '%s': %s", i + 1, Printable(line), read.message()));
     }
-    step.line = std::string(absl::StripAsciiWhitespace(lines[i]));
-    step.title = title.empty() ? line : std::exchange(title, "");
-    plan.push_back(std::move(step));
   }
-  if (plan.empty()) return absl::InvalidArgumentError(std::string("it has no step; ") + kExpected);
-  return plan;
+  if (!reader.open_scenario().empty())
+    return absl::InvalidArgumentError("'begin " + Printable(reader.open_scenario()) +
+                                      "' has no `end`");
+  if (reader.steps().empty())
+    return absl::InvalidArgumentError(std::string("it has no step; ") + kExpected);
+  return reader.steps();
+}
+
+int NodesOfPlan(const std::vector<std::string>& lines) {
+  PlanReader reader;
+  for (const std::string& line : lines)
+    QCHECK(reader.Read(std::string(absl::StripAsciiWhitespace(line))).ok());
+  return reader.nodes();
 }
 
 Micros PlanStep::background_time() const {
@@ -175,60 +235,7 @@ Micros PlanStep::background_time() const {
                             .value_or(Rule())
                             .times == 0
              ? absl::ToChronoMicroseconds(rule_life)
-             : timing.duration;
-}
-
-std::vector<Micros> PausesBefore(const std::vector<PlanStep>& plan, Micros time) {
-  using enum PlanStep::Kind;
-  std::vector<Micros> pauses(plan.size() + 1, time / static_cast<int64_t>(plan.size() + 1));
-  for (size_t i = 0; i < plan.size(); ++i) {
-    if (plan[i].kind == kWait) pauses[i] = Micros(0);
-    if (plan[i].kind == kWait || (plan[i].kind == kBacklog && i + 1 < plan.size()))
-      pauses[i + 1] = Micros(0);
-  }
-  return pauses;
-}
-
-// What would hide mistakes comes first: a program that is sent back does again what it had missed,
-// and one that is started anew has forgotten that it stood still.
-const std::vector<std::string>& DefaultPlan() {
-  static const auto* const kPlan = new std::vector<std::string>{
-      "# Offset out of range",
-      "add fetch client={client} -> OFFSET_OUT_OF_RANGE once --for 15s",
-      "# The application crashes",
-      "program kill",
-      "# The application is killed before its commit arrives",
-      "program kill-before offset-commit,end-txn",
-      "# A backlog builds up",
-      "input backlog",
-      "# The application is killed right after a commit",
-      "program kill-after offset-commit,end-txn",
-      "# Writes are delayed past an automatic commit, and the application is killed",
-      "program delay-kill 6s",
-      "# A second instance takes over from a paused one",
-      "program zombie 5s",
-      "# Brokers reject writes",
-      "add produce -> NOT_ENOUGH_REPLICAS",
-      "# Produce responses are lost",
-      "add produce share=50% -> close after",
-      "# A write fails permanently",
-      "add produce client={client} -> INVALID_RECORD once --for 15s",
-      "# A leader crashes",
-      "do kill leader:{topic}/0",
-      "# Brokers reject fetches",
-      "add fetch -> NOT_LEADER_OR_FOLLOWER",
-      "# A coordinator crashes",
-      "do kill coordinator:{group}",
-      "# A leader loses unreplicated records",
-      "do lose-tail {topic}/0",
-      "# All responses are slow",
-      "add any -> slow 300ms",
-      "# The application is paused",
-      "program pause 8s",
-      "# A group member expires",
-      "do expire {group}",
-  };
-  return *kPlan;
+             : timing.span();
 }
 
 absl::StatusOr<std::vector<PlanStep>> ForServices(const std::vector<PlanStep>& plan,
@@ -249,17 +256,13 @@ absl::StatusOr<std::vector<PlanStep>> ForServices(const std::vector<PlanStep>& p
     }
     for (const std::string& service : services) {
       PlanStep& one = all.emplace_back(step);
+      one.continues |= !step.scenario.empty() && service != services.front();
       one.target = service;
       one.line = "service " + service + step.line.substr(step.line.find(' '));
       one.title = service + ": " + step.title;
     }
   }
   return all;
-}
-
-void Shuffle(uint64_t seed, std::vector<PlanStep>* plan) {
-  SeededRandom random(seed);
-  for (size_t i = plan->size(); i > 1; --i) std::swap((*plan)[i - 1], (*plan)[random.Below(i)]);
 }
 
 }  // namespace quorate::chaos

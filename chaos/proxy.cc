@@ -16,12 +16,10 @@
 #include "chaos/client_login.h"
 #include "chaos/director.h"
 #include "chaos/message_parts.h"
+#include "chaos/proxied_request.h"
 #include "chaos/upstream.h"
 #include "proto/kafka/header.h"
 #include "proto/kafka/message_tree.h"
-#include "proto/kafka/messages/fetch.h"
-#include "proto/kafka/messages/produce.h"
-#include "proto/kafka/messages/share_fetch.h"
 
 namespace quorate::chaos {
 namespace {
@@ -34,142 +32,19 @@ constexpr Micros kLookPatience = std::chrono::seconds(1);
 constexpr Micros kLookPause = std::chrono::milliseconds(20);
 // Clients that see a connection end do not read the refusal of their login that came before.
 constexpr Micros kTimeToReadRefusal = std::chrono::milliseconds(500);
+// An older address that was silent refuses connections.
+constexpr size_t kMaxOldDoors = 100;
 // Begins the principal of a connection whose client has shown a certificate.
 constexpr char kByCertificate[] = "certificate ";
-
-// A frame that a client sent, as far as it can be read.
-struct Request {
-  SharedBytes frame;            // without its size
-  kafka::RequestHeader header;  // with api_version -1 if it cannot be read
-  SharedBytes body;
-  uint64_t number = 0;   // for the witness; 0: it is not told
-  bool answered = true;  // the client waits for an answer
-  bool of_login = false;
-
-  bool readable() const { return header.api_version >= 0; }
-  ApiKey api() const { return header.key(); }
-  int16_t version() const { return header.api_version; }
-};
-
-std::vector<OutPiece> Framed(const SharedBytes& frame) {
-  kafka::Writer size;
-  size.Int32(static_cast<int32_t>(frame.size()));
-  std::vector<OutPiece> pieces = size.Finish();
-  if (frame.size() > 0) pieces.emplace_back(frame);
-  return pieces;
-}
-
-template <typename Message>
-void ReplaceBody(const Message& message, Request* request) {
-  kafka::Writer out;
-  EncodeRequestHeader(out, request->header);
-  const size_t body = out.size();
-  message.Encode(out, request->version());
-  request->frame = SharedBytes::FromString(out.ToString());
-  request->body = request->frame.Slice(body, request->frame.size() - body);
-}
-
-// Makes a fetch one without a session, and with a director a short one.
-void DeclineSession(bool is_directed, Request* request) {
-  kafka::Reader in(request->body);
-  auto fetch = kafka::DecodeMessage<kafka::FetchRequest>(in, request->version());
-  if (!fetch.ok()) return;
-  fetch->session_id = 0;
-  fetch->session_epoch = -1;
-  if (is_directed) {
-    fetch->max_wait_ms = std::min<int32_t>(fetch->max_wait_ms, Director::kLongestFetch.count());
-  }
-  ReplaceBody(*fetch, request);
-}
-
-void ShortenShareFetch(Request* request) {
-  kafka::Reader in(request->body);
-  auto fetch = kafka::DecodeMessage<kafka::ShareFetchRequest>(in, request->version());
-  if (!fetch.ok()) return;
-  fetch->max_wait_ms = std::min<int32_t>(fetch->max_wait_ms, Director::kLongestFetch.count());
-  ReplaceBody(*fetch, request);
-}
-
-Request Unread(SharedBytes frame) {
-  Request request;
-  request.frame = std::move(frame);
-  request.header.api_version = -1;
-  return request;
-}
-
-Request Read(SharedBytes frame, bool is_directed) {
-  Request request = Unread(std::move(frame));
-  kafka::Reader in(request.frame);
-  absl::StatusOr<kafka::RequestHeader> header = DecodeRequestHeader(in);
-  // Other APIs than the codec's, and versions that it lacks, go to the broker as they are.
-  if (!header.ok() || !kafka::ApiFor(header->key()).Decodes(header->api_version)) return request;
-  request.header = *std::move(header);
-  request.body = in.Rest();
-  if (request.api() == ApiKey::kProduce) {
-    const auto produce = kafka::DecodeMessage<kafka::ProduceRequest>(in, request.version());
-    request.answered = !produce.ok() || produce->acks != 0;
-  } else if (request.api() == ApiKey::kFetch) {
-    DeclineSession(is_directed, &request);
-  } else if (request.api() == ApiKey::kShareFetch && is_directed) {
-    ShortenShareFetch(&request);
-  }
-  return request;
-}
 
 // A client that waits for its answer.
 struct Waiter {
   Responder responder;
-  uint64_t number = 0;  // Request::number
+  uint64_t number = 0;  // ProxiedRequest::number
 };
 
-// A request with another body, for the broker.
-std::vector<OutPiece> Reframed(const Request& request, const Tree& body) {
-  kafka::Writer out;
-  EncodeRequestHeader(out, request.header);
-  EncodeRequest(out, request.api(), request.version(), body);
-  return out.FinishFrame();
-}
-
-// Turns a ShareFetch or a ShareAcknowledge into the one that only closes its session.
-std::vector<OutPiece> ShareSessionEnd(const Request& request, Tree body) {
-  const auto& schema = kafka::RequestSchema(request.api());
-  FieldOf(schema, body, "ShareSessionEpoch")->number = -1;
-  FieldOf(schema, body, "Topics")->parts.clear();
-  return Reframed(request, body);
-}
-
-// An answer whose message `edit` changed.
-template <typename Edit>
-SharedBytes Edited(const Request& request, const SharedBytes& frame, Edit edit) {
-  kafka::Reader in(frame);
-  const auto correlation = DecodeResponseHeader(in, request.api(), request.version());
-  absl::StatusOr<Tree> answer = DecodeResponse(in, request.api(), request.version());
-  if (!correlation.ok() || !answer.ok()) return frame;  // an error in another version
-  edit(&*answer);
-  kafka::Writer out;
-  EncodeResponseHeader(out, request.api(), request.version(), *correlation);
-  EncodeResponse(out, request.api(), request.version(), *answer);
-  return SharedBytes::FromString(out.ToString());
-}
-
-// Names a cluster's only broker a second time, under another id. A client that loses its connection
-// to the only broker takes the whole cluster for gone, which it never would in production:
-// librdkafka starts anew then, and its next transaction with offsets hangs.
-SharedBytes WithTwinOfBroker(const kafka::RequestHeader& header, const SharedBytes& metadata) {
-  Request request;
-  request.header = header;
-  return Edited(request, metadata, [](Tree* answer) {
-    const auto& schema = ResponseSchema(ApiKey::kMetadata);
-    std::vector<Tree>& brokers = FieldOf(schema, *answer, "Brokers")->parts;
-    if (brokers.size() != 1) return;
-    Tree twin = brokers.front();
-    ++twin.parts.front().number;  // NodeId
-    brokers.push_back(std::move(twin));
-  });
-}
-
-ListenerOptions OptionsOfDoor(std::string name, Endpoint bind) {
-  return {.name = std::move(name),
+ListenerOptions OptionsOfDoor(int32_t broker, Endpoint bind) {
+  return {.name = broker == kAllNodes ? "front" : absl::StrFormat("broker %d", broker),
           .bind = std::move(bind),
           .limits = {},
           .principal_of = [](const std::string& subject) { return kByCertificate + subject; }};
@@ -180,21 +55,31 @@ ListenerOptions OptionsOfDoor(std::string name, Endpoint bind) {
 // One address for clients, and the broker behind it.
 class ChaosProxy::Door final : public FrameHandler {
  public:
-  Door(ChaosProxy* proxy, std::string name, std::vector<Endpoint> brokers, int port)
+  // The front door has kAllNodes as its `broker`.
+  Door(ChaosProxy* proxy, int32_t broker, std::vector<Endpoint> brokers, int port)
       : proxy_(proxy),
+        broker_(broker),
         brokers_(std::move(brokers)),
         listener_(proxy->loop_, proxy->network_,
-                  OptionsOfDoor(std::move(name), {proxy->options_.listen.host, port}),
-                  &proxy->memory_, this) {}
+                  OptionsOfDoor(broker, {proxy->options_.listen.host, port}), &proxy->memory_,
+                  this) {}
 
   absl::Status Start() {
     Q_RETURN_IF_ERROR(listener_.Start());
     listener_.Serve();
+    UpdateOpen();
     return absl::OkStatus();
   }
   const Endpoint& local() const { return listener_.local(); }
   // Where the broker is from now on.
   void MoveTo(const Endpoint& broker) { brokers_ = {broker}; }
+  // The broker never serves new connections here again.
+  void Retire(OldAddress fate) {
+    fate_ = fate;
+    UpdateOpen();
+  }
+  // Opens or shuts it, as the broker's port, an outage and its fate demand.
+  void UpdateOpen();
 
   // FrameHandler
   uint64_t NewConnectionId() override { return ++proxy_->last_connection_; }
@@ -202,6 +87,7 @@ class ChaosProxy::Door final : public FrameHandler {
                    Responder responder) override;
   void OnConnectionClosed(const ConnectionInfo& connection) override {
     sessions_.erase(connection.id);
+    unanswered_.erase(connection.id);
     proxy_->witness_.OnConnectionEnd(connection.id);
   }
 
@@ -219,19 +105,26 @@ class ChaosProxy::Door final : public FrameHandler {
 
   // The door is shut while the broker refuses connections, as a dead one's port is.
   void LookReframed();
-  void SetOpen(bool open);
+  Micros Remaining(BrokerHolds::Kind kind) const {
+    return proxy_->holds_.Remaining(broker_, kind, proxy_->loop_->Now());
+  }
+  // For how long the response to a write waits for a lingering follower.
+  Micros ReplicationDelay(const ProxiedRequest& request) const;
   Session& SessionOf(uint64_t connection);
   void HandleUpstreamEnd(uint64_t connection, const absl::Status& why);
   // ERRORS: kPermissionDenied: the client relies on its certificate.
-  absl::Status Admit(const ConnectionInfo& connection, Session& session, Request* request);
-  std::optional<Rule> Judge(const Request& request, uint64_t connection, std::optional<Tree>* body);
+  absl::Status Admit(const ConnectionInfo& connection, Session& session, ProxiedRequest* request);
+  std::optional<Rule> Judge(const ProxiedRequest& request, uint64_t connection,
+                            std::optional<Tree>* body);
   // What a director's rule makes of the broker's answer.
   void BreakAnswer(const kafka::RequestHeader& header, const Rule& rule, const SharedBytes& answer,
                    Waiter to);
-  void Pass(Session& session, const Request& request, std::vector<OutPiece> frame, Micros delay,
-            Waiter to, Finish finish);
-  void Break(Session& session, const Request& request, const Rule& rule, Tree body, Waiter to);
-  void GiveError(Session& session, const Request& request, const Rule& rule, Tree body, Waiter to);
+  void Pass(Session& session, const ProxiedRequest& request, std::vector<OutPiece> frame,
+            Micros delay, Waiter to, Finish finish);
+  void Break(Session& session, const ProxiedRequest& request, const Rule& rule, Tree body,
+             Waiter to);
+  void GiveError(Session& session, const ProxiedRequest& request, const Rule& rule, Tree body,
+                 Waiter to);
   void FallSilent(uint64_t connection, Waiter to);
 
   void Answer(const SharedBytes& frame, Waiter to) {
@@ -239,14 +132,25 @@ class ChaosProxy::Door final : public FrameHandler {
     to.responder.Reply(Framed(frame));
   }
   // Answer, as what Pass does last.
-  Finish Answering() {
-    return [this](const SharedBytes& frame, Waiter to) { Answer(frame, std::move(to)); };
+  Finish Answering(Micros delay = Micros(0)) {
+    return [this, delay](SharedBytes frame, Waiter to) {
+      if (delay <= Micros(0)) return Answer(frame, std::move(to));
+      proxy_->loop_->RunAfter(
+          delay, guard_.Wrap([this, frame = std::move(frame), to = std::move(to)]() mutable {
+            Answer(frame, std::move(to));
+          }));
+    };
   }
 
   ChaosProxy* const proxy_;
+  const int32_t broker_;
   std::vector<Endpoint> brokers_;
   std::map<uint64_t, Session> sessions_;  // by connection
+  // The requests on connections to a silent old address, which have no session.
+  std::map<uint64_t, std::vector<Responder>> unanswered_;
   KafkaListener listener_;
+  OldAddress fate_ = OldAddress::kKept;
+  bool is_broker_up_ = true;
   bool open_ = true;
   bool looking_ = false;
   Guard guard_;
@@ -259,20 +163,48 @@ void ChaosProxy::Door::LookReframed() {
       brokers_[0], kLookPatience,
       guard_.Wrap([this](const absl::StatusOr<std::unique_ptr<Connection>>& stream) {
         looking_ = false;
-        SetOpen(!absl::IsUnavailable(stream.status()));
-        if (open_) return;
+        is_broker_up_ = !absl::IsUnavailable(stream.status());
+        UpdateOpen();
+        if (is_broker_up_ || fate_ != OldAddress::kKept) return;
         proxy_->loop_->RunAfter(kLookPause, guard_.Wrap([this] { LookReframed(); }));
       }));
 }
 
-void ChaosProxy::Door::SetOpen(bool open) {
-  if (open == open_) return;
-  open_ = open;
+void ChaosProxy::Door::UpdateOpen() {
+  const Micros outage = Remaining(BrokerHolds::Kind::kUnreachable);
+  const bool open = fate_ == OldAddress::kKept ? is_broker_up_ && outage == Micros(0)
+                                               : fate_ == OldAddress::kSilent;
+  const auto update_after = [this](Micros time) {
+    proxy_->loop_->RunAfter(time, guard_.Wrap([this] { UpdateOpen(); }));
+  };
+  if (outage > Micros(0)) {
+    std::vector<uint64_t> connections;
+    for (const auto& [id, session] : sessions_) connections.push_back(id);
+    for (const uint64_t id : connections)
+      listener_.CloseConnection(id, absl::CancelledError("an outage"));
+    update_after(outage);
+  }
+  if (std::exchange(open_, open) == open) return;
   if (!open) return listener_.StopAccepting();
   const absl::Status status = listener_.Start();
   if (status.ok()) return;
   LOG(ERROR) << "cannot reopen the proxy listener for a broker that is back: " << status;
   open_ = false;
+  update_after(kLookPause);
+}
+
+Micros ChaosProxy::Door::ReplicationDelay(const ProxiedRequest& request) const {
+  const MonoTime now = proxy_->loop_->Now();
+  if (!request.awaits_replicas || !proxy_->lingering_.IsAnyLingering(now)) return Micros(0);
+  kafka::Reader in(request.body);
+  const absl::StatusOr<Tree> tree = DecodeRequest(in, request.api(), request.version());
+  if (!tree.ok()) return Micros(0);
+  const Call call =
+      CallOf(request.api(), request.version(), *tree, proxy_->addresses_.topic_names());
+  MonoTime time = now;
+  for (const Call::Part& part : call.parts)
+    time = std::max(time, proxy_->lingering_.AcknowledgementTime({part.topic, part.partition}));
+  return time - now;
 }
 
 ChaosProxy::Door::Session& ChaosProxy::Door::SessionOf(uint64_t connection) {
@@ -302,7 +234,7 @@ void ChaosProxy::Door::HandleUpstreamEnd(uint64_t connection, const absl::Status
 }
 
 absl::Status ChaosProxy::Door::Admit(const ConnectionInfo& connection, Session& session,
-                                     Request* request) {
+                                     ProxiedRequest* request) {
   // Clients try ApiVersions in versions that nobody can read yet.
   if (!request->readable()) return absl::OkStatus();
   session.login.OnRequest(request->header, request->body);
@@ -319,19 +251,27 @@ absl::Status ChaosProxy::Door::Admit(const ConnectionInfo& connection, Session& 
 
 void ChaosProxy::Door::HandleFrame(std::shared_ptr<const ConnectionInfo> connection,
                                    SharedBytes frame, Responder responder) {
+  using enum BrokerHolds::Kind;
+  if (fate_ == OldAddress::kSilent && !sessions_.contains(connection->id))
+    return unanswered_[connection->id].push_back(std::move(responder));
+  if (Remaining(kUnreachable) > Micros(0))
+    return responder.Close(absl::CancelledError("an outage"));
   Session& session = SessionOf(connection->id);
   if (session.silent) return session.held.push_back(std::move(responder));
   if (proxy_->names_services_ && !session.service) {
     session.service = proxy_->options_.service_of(connection->peer.port, local().port);
     proxy_->witness_.OnService(connection->id, *session.service);
   }
-  Request request = session.login.TakeBareToken()
-                        ? Unread(std::move(frame))
-                        : Read(std::move(frame), proxy_->options_.director != nullptr);
+  ProxiedRequest request =
+      session.login.TakeBareToken()
+          ? UnreadRequest(std::move(frame))
+          : ReadRequest(std::move(frame), proxy_->options_.director != nullptr);
   if (const absl::Status admitted = Admit(*connection, session, &request); !admitted.ok()) {
     return responder.Close(admitted);
   }
-  if (request.readable() && !IsLoginApi(request.api())) {
+  if (Remaining(kOnlyLookups) > Micros(0) && !IsLookup(request))
+    return responder.Close(absl::CancelledError("an outage"));
+  if (request.readable() && !IsLoginApi(request.api()) && proxy_->is_watching_) {
     request.number = ++proxy_->last_request_;
     proxy_->witness_.OnRequest(request.number, *connection, request.header, request.body);
   }
@@ -339,13 +279,14 @@ void ChaosProxy::Door::HandleFrame(std::shared_ptr<const ConnectionInfo> connect
   std::optional<Tree> body;
   const std::optional<Rule> rule = Judge(request, connection->id, &body);
   if (!rule.has_value()) {
-    return Pass(session, request, Framed(request.frame), Micros(0), std::move(to), Answering());
+    return Pass(session, request, Framed(request.frame), Micros(0), std::move(to),
+                Answering(ReplicationDelay(request)));
   }
   proxy_->witness_.OnFailure(rule->text);
   Break(session, request, *rule, *std::move(body), std::move(to));
 }
 
-std::optional<Rule> ChaosProxy::Door::Judge(const Request& request, uint64_t connection,
+std::optional<Rule> ChaosProxy::Door::Judge(const ProxiedRequest& request, uint64_t connection,
                                             std::optional<Tree>* body) {
   if (!request.readable()) return std::nullopt;
   const MonoTime now = proxy_->loop_->Now();
@@ -371,16 +312,17 @@ std::optional<Rule> ChaosProxy::Door::Judge(const Request& request, uint64_t con
 }
 
 // Sends a request on; `finish` gets its answer, with the proxy's addresses.
-void ChaosProxy::Door::Pass(Session& session, const Request& request, std::vector<OutPiece> frame,
-                            Micros delay, Waiter to, Finish finish) {
+void ChaosProxy::Door::Pass(Session& session, const ProxiedRequest& request,
+                            std::vector<OutPiece> frame, Micros delay, Waiter to, Finish finish) {
+  delay = std::max(delay, Remaining(BrokerHolds::Kind::kWarmUp));
   if (!request.answered) {
     session.upstream->Send(std::move(frame), delay, nullptr);
     return to.responder.NoReply();
   }
   session.upstream->Send(
       std::move(frame), delay,
-      [this, connection = session.id, header = request.header, to = std::move(to),
-       finish = std::move(finish)](SharedBytes answer) mutable {
+      [this, connection = session.id, header = request.header, key = request.coordinator_key,
+       to = std::move(to), finish = std::move(finish)](SharedBytes answer) mutable {
         const auto it = sessions_.find(connection);
         if (it == sessions_.end()) return;
         if (to.number != 0) proxy_->witness_.OnDone(to.number, answer);
@@ -395,7 +337,7 @@ void ChaosProxy::Door::Pass(Session& session, const Request& request, std::vecto
           if (proxy_->options_.director != nullptr && header.key() == ApiKey::kMetadata) {
             answer = WithTwinOfBroker(header, answer);
           }
-          auto passed = proxy_->addresses_.Pass(header.key(), header.api_version, answer);
+          auto passed = proxy_->addresses_.Pass(header.key(), header.api_version, answer, key);
           if (!passed.ok()) return to.responder.Close(passed.status());
           answer = *std::move(passed);
         }
@@ -409,7 +351,7 @@ void ChaosProxy::Door::BreakAnswer(const kafka::RequestHeader& header, const Rul
   if (rule.effect.kind != Effect::Kind::kError) {
     return to.responder.Close(absl::CancelledError("closed by: " + rule.text));
   }
-  Request request;
+  ProxiedRequest request;
   request.header = header;
   const auto spoil = [&](Tree* tree) {
     Spoil(
@@ -425,8 +367,8 @@ void ChaosProxy::Door::FallSilent(uint64_t connection, Waiter to) {
   session.held.push_back(std::move(to.responder));
 }
 
-void ChaosProxy::Door::Break(Session& session, const Request& request, const Rule& rule, Tree body,
-                             Waiter client) {
+void ChaosProxy::Door::Break(Session& session, const ProxiedRequest& request, const Rule& rule,
+                             Tree body, Waiter client) {
   using Kind = Effect::Kind;
   const Effect& effect = rule.effect;
   const auto pass = [&](Micros delay, Finish finish) {
@@ -439,12 +381,7 @@ void ChaosProxy::Door::Break(Session& session, const Request& request, const Rul
     case Kind::kDelay:
       return pass(effect.time, Answering());
     case Kind::kSlow:
-      return pass(Micros(0), [this, time = effect.time](SharedBytes answer, Waiter to) {
-        proxy_->loop_->RunAfter(
-            time, guard_.Wrap([this, answer = std::move(answer), to = std::move(to)]() mutable {
-              Answer(answer, std::move(to));
-            }));
-      });
+      return pass(Micros(0), Answering(effect.time));
     case Kind::kThrottle:
       return pass(
           Micros(0), [this, request, time = effect.time](const SharedBytes& answer, Waiter to) {
@@ -474,7 +411,7 @@ void ChaosProxy::Door::Break(Session& session, const Request& request, const Rul
   }
 }
 
-void ChaosProxy::Door::GiveError(Session& session, const Request& request, const Rule& rule,
+void ChaosProxy::Door::GiveError(Session& session, const ProxiedRequest& request, const Rule& rule,
                                  Tree body, Waiter client) {
   const ApiKey api = request.api();
   const int16_t version = request.version();
@@ -527,15 +464,16 @@ ChaosProxy::ChaosProxy(EventLoop* loop, Network* network, ProxyOptions options)
       options_(std::move(options)),
       memory_(loop, kMemoryBytes),
       rules_(options_.seed),
-      addresses_([this](int32_t broker, const Endpoint& real) { return DoorOf(broker, real); }),
+      addresses_([this](int32_t broker, const Endpoint& real) { return DoorOf(broker, real); },
+                 &loop->clock(), &lingering_),
       witness_(&loop->clock(), &addresses_.topic_names()) {}
 
 ChaosProxy::~ChaosProxy() = default;
 
-absl::StatusOr<std::unique_ptr<ChaosProxy::Door>> ChaosProxy::Open(std::string name,
+absl::StatusOr<std::unique_ptr<ChaosProxy::Door>> ChaosProxy::Open(int32_t broker,
                                                                    std::vector<Endpoint> brokers,
                                                                    int port) {
-  auto door = std::make_unique<Door>(this, std::move(name), std::move(brokers), port);
+  auto door = std::make_unique<Door>(this, broker, std::move(brokers), port);
   Q_RETURN_IF_ERROR(door->Start());
   return door;
 }
@@ -546,20 +484,63 @@ void ChaosProxy::NoteRefusal(const std::string& why) {
 }
 
 absl::Status ChaosProxy::Start() {
-  Q_ASSIGN_OR_RETURN(front_, Open("front", options_.brokers, options_.listen.port));
+  Q_ASSIGN_OR_RETURN(front_, Open(kAllNodes, options_.brokers, options_.listen.port));
   return absl::OkStatus();
 }
 
 const Endpoint& ChaosProxy::local() const { return front_->local(); }
 
 absl::StatusOr<Endpoint> ChaosProxy::DoorOf(int32_t broker, const Endpoint& real) {
-  std::unique_ptr<Door>& door = doors_[broker];
-  if (door == nullptr) {
-    Q_ASSIGN_OR_RETURN(door, Open(absl::StrFormat("broker %d", broker), {real}, 0));
-  } else {
-    door->MoveTo(real);
+  if (!doors_.contains(broker)) {
+    Q_ASSIGN_OR_RETURN(std::unique_ptr<Door> opened, Open(broker, {real}, 0));
+    doors_.emplace(broker, std::move(opened));
   }
-  return Endpoint{options_.listen.host, door->local().port};
+  Door& door = *doors_.at(broker);
+  door.MoveTo(real);
+  return Endpoint{options_.listen.host, door.local().port};
+}
+
+absl::StatusOr<Endpoint> ChaosProxy::OpenBootstrapDoor(int32_t broker, const Endpoint& real) {
+  Q_RETURN_IF_ERROR(DoorOf(broker, real).status());
+  Q_ASSIGN_OR_RETURN(std::unique_ptr<Door> door, Open(broker, {real}, 0));
+  return Endpoint{options_.listen.host,
+                  bootstrap_doors_.emplace_back(std::move(door))->local().port};
+}
+
+// Responses name the old door until the broker returns, and DoorOf then opens a new one.
+void ChaosProxy::RetireDoor(int32_t broker, const EventTiming& timing) {
+  Door* const door = doors_.at(broker).get();
+  door->Retire(timing.old_address);
+  loop_->RunAfter(timing.duration, guard_.Wrap([this, broker, door] {
+    const auto current = doors_.find(broker);
+    if (current == doors_.end() || current->second.get() != door) return;
+    old_doors_.push_back(std::move(doors_.extract(current).mapped()));
+    if (old_doors_.size() > kMaxOldDoors) old_doors_.pop_front();
+  }));
+}
+
+void ChaosProxy::OnDeparture(int32_t broker, const EventTiming& timing) {
+  const MonoTime now = loop_->Now();
+  if (timing.linger > Micros(0)) lingering_.Add(broker, now + timing.linger);
+  if (timing.warm_up > Micros(0))
+    holds_.Add(broker, BrokerHolds::Kind::kWarmUp, now, timing.duration, timing.warm_up);
+  if (timing.old_address == OldAddress::kKept) return;
+  for (const auto& [id, door] : doors_) {
+    if (broker == kAllNodes || broker == id) RetireDoor(id, timing);
+  }
+}
+
+absl::Status ChaosProxy::BeginOutage(int32_t broker, Micros duration) {
+  using enum BrokerHolds::Kind;
+  if (broker != kAllNodes && !doors_.contains(broker))
+    return absl::NotFoundError(absl::StrFormat("no client knows a broker %d", broker));
+  const bool keeps_lookups = broker == kAllNodes && !witness_.evidence().transactional_ids.empty();
+  holds_.Add(broker, keeps_lookups ? kOnlyLookups : kUnreachable, loop_->Now(), Micros(0),
+             duration);
+  front_->UpdateOpen();
+  for (const auto& door : bootstrap_doors_) door->UpdateOpen();
+  for (const auto& [id, door] : doors_) door->UpdateOpen();
+  return absl::OkStatus();
 }
 
 }  // namespace quorate::chaos

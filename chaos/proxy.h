@@ -17,6 +17,7 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -26,9 +27,13 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "base/guard.h"
 #include "base/network.h"
 #include "broker/net/request_memory.h"
 #include "chaos/answer_addresses.h"
+#include "chaos/broker_holds.h"
+#include "chaos/event_timing.h"
+#include "chaos/lingering_brokers.h"
 #include "chaos/rule_book.h"
 #include "chaos/witness.h"
 
@@ -69,6 +74,18 @@ class ChaosProxy {
 
   // The door of a broker that is at `real` now; opened at the first call. ERRORS: as Start.
   absl::StatusOr<Endpoint> DoorOf(int32_t broker, const Endpoint& real);
+  // A second address of that broker, which no response names, and which stays when the broker gets
+  // a new one. REQUIRES: once for each broker. ERRORS: as Start.
+  absl::StatusOr<Endpoint> OpenBootstrapDoor(int32_t broker, const Endpoint& real);
+
+  // `broker`, which may be kAllNodes, has just left. Clients see the rest of `timing`.
+  void OnDeparture(int32_t broker, const EventTiming& timing);
+  // Keeps clients from a broker that runs, or from kAllNodes. A transactional application still
+  // gets metadata, because librdkafka can hang otherwise. ERRORS: kNotFound.
+  absl::Status BeginOutage(int32_t broker, Micros duration);
+
+  // While it is not watching, neither the witness nor the director hears of requests.
+  void SetWatching(bool is_watching) { is_watching_ = is_watching; }
 
   // From now on, asks which service each new connection belongs to.
   void NameServices() { names_services_ = options_.service_of != nullptr; }
@@ -85,8 +102,9 @@ class ChaosProxy {
  private:
   class Door;
 
-  absl::StatusOr<std::unique_ptr<Door>> Open(std::string name, std::vector<Endpoint> brokers,
+  absl::StatusOr<std::unique_ptr<Door>> Open(int32_t broker, std::vector<Endpoint> brokers,
                                              int port);
+  void RetireDoor(int32_t broker, const EventTiming& timing);
   void NoteRefusal(const std::string& why);
 
   EventLoop* const loop_;
@@ -94,14 +112,20 @@ class ChaosProxy {
   const ProxyOptions options_;
   RequestMemory memory_;
   RuleBook rules_;
+  LingeringBrokers lingering_;
+  BrokerHolds holds_;
   AnswerAddresses addresses_;
   Witness witness_;
   std::set<std::string> refusals_;
   bool names_services_ = false;
+  bool is_watching_ = true;
   uint64_t last_request_ = 0;
   uint64_t last_connection_ = 0;
   std::unique_ptr<Door> front_;
   std::map<int32_t, std::unique_ptr<Door>> doors_;  // by broker
+  std::vector<std::unique_ptr<Door>> bootstrap_doors_;
+  std::deque<std::unique_ptr<Door>> old_doors_;  // the latest that brokers have left
+  Guard guard_;
 };
 
 }  // namespace quorate::chaos

@@ -433,6 +433,65 @@ TEST_F(ChaosProxyTest, TheDoorOfADeadBrokerIsShutUntilItIsBack) {
   EXPECT_FALSE(refused());
 }
 
+class DepartureTest : public ChaosProxyTest {
+ protected:
+  Endpoint Door() {
+    Endpoint door;
+    As(proxy_process, [&] { door = proxy.DoorOf(1, {"broker", 9092}).value(); });
+    return door;
+  }
+  bool Refuses(const Endpoint& door) {
+    std::optional<absl::Status> status;
+    As(client_process, [&] {
+      client_network.Connect(door, seconds(5), [&](auto stream) { status = stream.status(); });
+    });
+    world.RunUntil(world.now() + milliseconds(100));
+    return status.has_value() && !status->ok();
+  }
+  bool Serves(const Endpoint& door) {
+    Connect(door);
+    const auto answer = Call(To({"orders"}), kProduceVersion);
+    return answer.has_value() && answer->ok();
+  }
+};
+
+TEST_F(DepartureTest, ABrokerReturnsAtANewAddressWhileItsBootstrapAddressStays) {
+  Endpoint bootstrap;
+  As(proxy_process, [&] { bootstrap = proxy.OpenBootstrapDoor(1, {"broker", 9092}).value(); });
+  for (const OldAddress fate : {OldAddress::kRefusing, OldAddress::kSilent}) {
+    const Endpoint old = Door();
+    As(proxy_process, [&] { proxy.OnDeparture(1, {.duration = seconds(2), .old_address = fate}); });
+    EXPECT_EQ(Door(), old) << "until it returns";
+    world.RunUntil(world.now() + seconds(3));
+    EXPECT_TRUE(Serves(Door()) && Serves(bootstrap));
+    EXPECT_EQ(Refuses(old), fate == OldAddress::kRefusing);
+    if (fate == OldAddress::kRefusing) continue;
+    EXPECT_FALSE(Serves(old));
+    EXPECT_FALSE(ended.has_value());
+  }
+}
+
+TEST_F(DepartureTest, ABrokerThatWarmsUpServesItsRequestsLate) {
+  As(proxy_process, [&] { proxy.OnDeparture(1, {.warm_up = seconds(2)}); });
+  EXPECT_FALSE(Serves(Door()));
+  EXPECT_TRUE(Taken().empty());
+  world.RunUntil(world.now() + seconds(2));
+  EXPECT_EQ(Taken().size(), 1U);
+}
+
+TEST_F(DepartureTest, AnOutageClosesAndRefusesConnectionsUntilItsLaterEnd) {
+  ASSERT_TRUE(Serves(Door()));
+  As(proxy_process, [&] {
+    EXPECT_FALSE(proxy.BeginOutage(7, seconds(1)).ok());
+    EXPECT_TRUE(proxy.BeginOutage(kAllNodes, seconds(5)).ok());
+    EXPECT_TRUE(proxy.BeginOutage(1, seconds(1)).ok());
+  });
+  world.RunUntil(world.now() + seconds(4));
+  EXPECT_TRUE(ended.has_value() && Refuses(Door()) && Refuses({"proxy", 9092}));
+  world.RunUntil(world.now() + seconds(1));
+  EXPECT_TRUE(Serves(Door()) && Serves({"proxy", 9092}));
+}
+
 // A broker with TLS, whose users are the tokens with which they log in; "wrong" is refused.
 class GuardedBroker final : public FrameHandler {
  public:

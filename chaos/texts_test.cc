@@ -7,7 +7,9 @@
 
 #include "chaos/accepted.h"
 #include "chaos/plan.h"
+#include "chaos/plan_units.h"
 #include "chaos/report.h"
+#include "chaos/scenarios.h"
 
 namespace quorate::chaos {
 namespace {

@@ -47,7 +47,8 @@ int64_t JudgeWrites(const Evidence& evidence, const FinalLogs& logs, MonoTime re
   return not_judged;
 }
 
-void JudgeReads(const Evidence& evidence, const FinalLogs& logs, Findings* findings) {
+void JudgeReads(const Evidence& evidence, const FinalLogs& logs, bool are_results_right,
+                Findings* findings) {
   for (const Jump& jump : evidence.jumps) {
     const auto log = logs.find(jump.partition);
     // Who goes on elsewhere by itself may want that.
@@ -56,14 +57,18 @@ void JudgeReads(const Evidence& evidence, const FinalLogs& logs, Findings* findi
     const auto begin = std::lower_bound(offsets.begin(), offsets.end(), jump.from);
     const auto end = std::lower_bound(begin, offsets.end(), jump.to);
     if (begin == end) continue;  // there was nothing left to read
-    findings->Add(
-        {.kind = Kind::kSkipped,
-         .topic = jump.partition.first,
-         .client = jump.client,
-         .reader = jump.reader,
-         .remedy = jump.out_of_range ? Remedy::kEarliest
-                                     : RemedyForReset(evidence, jump.reader, jump.partition)},
-        jump.at, end - begin);
+    const bool was_reset = jump.out_of_range && evidence.end_lookups.contains(jump.partition);
+    const Remedy remedy =
+        was_reset ? Remedy::kEarliest : RemedyForReset(evidence, jump.reader, jump.partition);
+    // A stateful service resumes its changelog after its local checkpoint.
+    const bool is_intended = remedy == Remedy::kNoSeek && !jump.out_of_range && are_results_right;
+    findings->Add({.kind = Kind::kSkipped,
+                   .topic = jump.partition.first,
+                   .client = jump.client,
+                   .reader = jump.reader,
+                   .remedy = remedy,
+                   .is_note = is_intended},
+                  jump.at, end - begin);
   }
 }
 
@@ -74,7 +79,7 @@ Verdict Judge(const Evidence& evidence, const FinalLogs& logs, const std::vector
   Findings findings(evidence);
   Verdict verdict;
   verdict.not_judged = JudgeWrites(evidence, logs, read_at, &findings);
-  JudgeReads(evidence, logs, &findings);
+  JudgeReads(evidence, logs, AreResultsRight(works), &findings);
   for (const Work& work : works) JudgeWork(evidence, logs, work, &findings);
   verdict.findings = findings.Take();
   for (Finding& finding : verdict.findings) {

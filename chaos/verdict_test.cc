@@ -115,6 +115,7 @@ TEST_F(JudgeTest, WhatIsThereTwiceUnderOneNumberIsTheClustersFault) {
 TEST_F(JudgeTest, WhoGoesPastRecordsAfterAnOffsetThatHasGoneSkipsThem) {
   logs[kOrders].offsets = {0, 1, 2, 5, 6, 9};
   evidence.jumps = {{"billing", kOrders, 2, 7, 0, true, MonoTime(seconds(50))}};
+  evidence.end_lookups[kOrders] = evidence.first_end_lookups[kOrders] = MonoTime(seconds(50));
   const auto findings = Findings();
   ASSERT_EQ(findings.size(), 1u);
   EXPECT_EQ(findings[0].kind, Kind::kSkipped);
@@ -129,6 +130,7 @@ TEST_F(JudgeTest, WhoGoesPastRecordsAfterAnOffsetThatHasGoneSkipsThem) {
 TEST_F(JudgeTest, WhoBeginsAtTheEndAfterAKillBeforeItsFirstCommitSkipsRecords) {
   logs[kOrders].offsets = {0, 1, 2};
   evidence.jumps = {{"billing", kOrders, 1, 3, 0, false, MonoTime(seconds(50))}};
+  evidence.end_lookups[kOrders] = evidence.first_end_lookups[kOrders] = MonoTime(seconds(50));
   evidence.failures = {{MonoTime(seconds(49)), kProgramKilled}};
   EXPECT_TRUE(Findings().empty()) << "a reader without a group keeps its place by itself";
   auto& commits = evidence.groups["billing"].commits[kOrders] = {{3, 0, MonoTime(seconds(55))}};

@@ -183,12 +183,14 @@ void Witness::TakeProduce(const kafka::RequestHeader& header, const SharedBytes&
 
 void Witness::TakeListOffsets(const kafka::RequestHeader& header, const SharedBytes& body) {
   constexpr int64_t kLatest = -1;
+  constexpr int64_t kEarliest = -2;
   const auto request = ReadBody<kafka::ListOffsetsRequest>(body, header.api_version);
   if (!request) return;
   for (const auto& topic : request->topics) {
     for (const auto& partition : topic.partitions) {
-      if (partition.timestamp != kLatest) continue;
       const PartitionKey key{topic.name, partition.partition_index};
+      if (partition.timestamp == kEarliest) evidence_.start_lookups.insert(key);
+      if (partition.timestamp != kLatest) continue;
       evidence_.end_lookups[key] = clock_->Now();
       evidence_.first_end_lookups.try_emplace(key, clock_->Now());
     }
@@ -447,7 +449,7 @@ void Witness::OnConnectionEnd(uint64_t connection) {
   });
 }
 
-void Witness::OnFailure(const std::string& what) {
+void Witness::OnFailure(const std::string& what, Micros duration) {
   constexpr Micros kPause = std::chrono::seconds(5);
   if (what == kProgramKilled || what == kProgramExited) --unnamed_producer_;
   if (what == kProgramExited) return;
@@ -456,14 +458,14 @@ void Witness::OnFailure(const std::string& what) {
   if (latest != latest_failures_.end()) {
     Failure& failure = evidence_.failures[latest->second];
     if (now - failure.until <= kPause) {
-      failure.until = now;
+      failure.until = std::max(failure.until, now + duration);
       ++failure.times;
       return;
     }
   }
   ThisSecond();  // times count from the first thing that happened
   latest_failures_[what] = evidence_.failures.size();
-  evidence_.failures.push_back({.at = now, .what = what, .until = now});
+  evidence_.failures.push_back({.at = now, .what = what, .until = now + duration});
 }
 
 }  // namespace quorate::chaos

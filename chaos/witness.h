@@ -60,7 +60,8 @@ class Witness {
   // No answer comes any more on this connection.
   void OnConnectionEnd(uint64_t connection);
   // Something was broken, as a person would say it; what comes again within seconds is the same.
-  void OnFailure(const std::string& what);
+  // It lasts for `duration`, if that is known.
+  void OnFailure(const std::string& what, Micros duration = Micros(0));
 
  private:
   // One of the sendings in Evidence::sent: a record by its hash, and which of its sendings.

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <map>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <utility>
 #include <vector>
@@ -23,6 +24,8 @@ using Kind = Finding::Kind;
 constexpr Micros kHeardOfIt = std::chrono::seconds(5);
 // So long after its commit a program may still work on an input.
 constexpr Micros kAtWork = std::chrono::seconds(15);
+// Shorter than any delivery timeout in use.
+constexpr Micros kLongFault = std::chrono::seconds(3);
 
 // What is known of one input's records in the topic of results.
 struct Writes {
@@ -241,13 +244,9 @@ class WorkJudge {
                          item.offset < 0 ? Remedy::kAcceptLater : Remedy::kOwnPlace};
     if (item.lacks_results()) {
       if (HasLostResult(item)) return;
-      const bool killed =
-          std::any_of(evidence_.failures.begin(), evidence_.failures.end(),
-                      [](const Failure& failure) { return failure.what == kProgramKilled; });
       const std::string beside = sent != nullptr
                                      ? FailureBeside(evidence_, sent->sendings.back().at)
-                                 : killed ? kProgramKilled
-                                          : "";
+                                     : CauseOfUnsent(item);
       return findings_.Add(found, evidence_.begin, 1, beside, ExampleOf(item));
     }
     const Writes writes = WritesOf(item);
@@ -256,6 +255,34 @@ class WorkJudge {
     found.client = writes.last->client;
     found.is_note = true;  // without transactions that is how it is
     findings_.Add(found, writes.last->at, 1, std::nullopt, ExampleOf(item));
+  }
+
+  // When the result of the nearest input in this direction was first sent, if it has its number as
+  // its name.
+  std::optional<MonoTime> TimeOfNeighbour(const WorkItem& item, int64_t direction) const {
+    constexpr int64_t kFarthest = 1000;
+    if (item.name != std::to_string(item.number)) return std::nullopt;
+    for (int64_t distance = 1; distance <= kFarthest; ++distance) {
+      const auto sent =
+          by_name_.find(HashOfName(std::to_string(item.number + direction * distance)));
+      if (sent != by_name_.end()) return sent->second.front()->sendings.front().at;
+    }
+    return std::nullopt;
+  }
+
+  // For a result that the proxy never saw: the longest fault between the results of its neighbours.
+  std::string CauseOfUnsent(const WorkItem& item) const {
+    const MonoTime begin = TimeOfNeighbour(item, -1).value_or(MonoTime());
+    const MonoTime end = TimeOfNeighbour(item, +1).value_or(MonoTime::Max());
+    const Failure* longest = nullptr;
+    bool was_killed = false;
+    for (const Failure& one : evidence_.failures) {
+      if (one.until < begin || one.at > end) continue;
+      was_killed |= one.what == kProgramKilled;
+      if (longest == nullptr || one.until - one.at > longest->until - longest->at) longest = &one;
+    }
+    if (was_killed) return kProgramKilled;
+    return longest != nullptr && longest->until - longest->at >= kLongFault ? longest->what : "";
   }
 
   static std::string ExampleOf(const WorkItem& item) {
@@ -349,9 +376,13 @@ class WorkJudge {
     if (group_->is_share) return Remedy::kAcknowledgeLater;
     if (WasResetToEnd(item)) return RemedyForReset(evidence_, group_name_, item.input);
     if (work_.is_external()) return Remedy::kStoreFirst;
-    if (work_.had_failed_call && sent == nullptr) return Remedy::kRetryCall;
+    if (work_.had_failed_call && sent == nullptr && !WasKilledAfter(committed) &&
+        !WasGivenUpInOutage(committed)) {
+      return Remedy::kRetryCall;
+    }
     if (unanswered_) return Remedy::kAllReplicas;
     if (group_->in_transactions) return Remedy::kRewind;
+    if (WasGivenUpInOutage(committed)) return Remedy::kCheckDelivery;
     const Sending* const last = sent != nullptr ? &sent->sendings.back() : nullptr;
     if (last != nullptr)
       return last->rejected && last->ended <= committed ? Remedy::kCheckDelivery
@@ -359,6 +390,23 @@ class WorkJudge {
     // Without keys, any result that stayed rejected may be this input's.
     return !work_.by_key && first_rejection_ <= committed ? Remedy::kCheckDelivery
                                                           : Remedy::kCommitLater;
+  }
+
+  // The commit came well after a long fault had begun, and no kill can have cost the result. So the
+  // application has waited for the delivery, and the library has given up.
+  bool WasGivenUpInOutage(MonoTime committed) const {
+    const auto is_outage = [committed](const Failure& one) {
+      return one.until - one.at >= kLongFault && one.at + kLongFault <= committed &&
+             committed - one.until <= kAtWork;
+    };
+    return std::ranges::any_of(evidence_.failures, is_outage) && !WasKilledAfter(committed);
+  }
+
+  // While it may still have been at work on what it had committed.
+  bool WasKilledAfter(MonoTime committed) const {
+    return std::ranges::any_of(evidence_.failures, [committed](const Failure& one) {
+      return one.what == kProgramKilled && one.until >= committed && one.at - committed <= kAtWork;
+    });
   }
 
   // In a transaction only its end promises anything.
@@ -371,12 +419,9 @@ class WorkJudge {
   // result's own writing, or the end of the program that still worked on it.
   std::string CauseOf(const Commit& done, const SentRecord* result) const {
     if (result != nullptr) return FailureBeside(evidence_, result->sendings.back().at);
-    const bool killed = std::any_of(
-        evidence_.failures.begin(), evidence_.failures.end(), [&done](const Failure& failure) {
-          return failure.what == kProgramKilled && failure.until >= done.at &&
-                 failure.at - done.at <= kAtWork;
-        });
-    return killed ? kProgramKilled : "";
+    if (WasKilledAfter(done.at)) return kProgramKilled;
+    const bool follows_fault = WasGivenUpInOutage(done.at) || work_.had_failed_call;
+    return follows_fault ? FailureBeside(evidence_, done.at) : "";
   }
 
   Writes WritesOf(const WorkItem& item) const {
@@ -528,12 +573,25 @@ std::vector<std::string> TopicsOf(const std::string& results) {
 Remedy RemedyForReset(const Evidence& evidence, const std::string& group,
                       const PartitionKey& partition) {
   const auto lookup = evidence.first_end_lookups.find(partition);
-  if (lookup == evidence.first_end_lookups.end() || !evidence.groups.contains(group))
-    return Remedy::kEarliest;
-  const auto& owners = evidence.groups.at(group).owners;
-  return owners.contains(partition) && owners.at(partition).front().from < lookup->second
-             ? Remedy::kNoSeek
-             : Remedy::kEarliest;
+  if (lookup == evidence.first_end_lookups.end()) return Remedy::kNoSeek;
+  if (!evidence.groups.contains(group)) return Remedy::kEarliest;
+  const GroupEvidence& known = evidence.groups.at(group);
+  const bool began_without_lookup =
+      known.owners.contains(partition) && known.owners.at(partition).front().from < lookup->second;
+  const bool resets_to_start = std::ranges::any_of(known.begun, [&evidence](const auto& one) {
+    return evidence.start_lookups.contains(one.first) && !evidence.end_lookups.contains(one.first);
+  });
+  return began_without_lookup || resets_to_start ? Remedy::kNoSeek : Remedy::kEarliest;
+}
+
+bool AreResultsRight(const std::vector<Work>& works) {
+  const auto is_right = [](const Work& work) {
+    return work.violation.empty() && work.refusal.empty() &&
+           std::ranges::none_of(work.items, &WorkItem::lacks_results);
+  };
+  const auto has_results = [](const Work& work) { return !work.results.empty(); };
+  return std::ranges::any_of(works, has_results) &&
+         std::ranges::all_of(works | std::views::filter(has_results), is_right);
 }
 
 bool IsUnintended(const Evidence& evidence, const Jump& jump) {

@@ -320,13 +320,59 @@ TEST_F(JudgeWorkTest, ASeekPastInputsIsALoss) {
   EXPECT_EQ(Only().kind, Kind::kSkipped);
   EXPECT_EQ(Only().remedy, Remedy::kNoSeek);
   evidence.jumps[0].at = At(9);  // before the first commit
+  EXPECT_EQ(Only().remedy, Remedy::kNoSeek) << "a reset would have looked up the end";
+  evidence.first_end_lookups[kOrders] = evidence.end_lookups[kOrders] = At(9);
   EXPECT_EQ(Only().remedy, Remedy::kEarliest);
+  group.begun[{"orders", 1}] = 0;
+  evidence.start_lookups = {{"orders", 1}};
+  EXPECT_EQ(Only().remedy, Remedy::kNoSeek) << "it already begins at the earliest offset";
+}
+
+TEST_F(JudgeWorkTest, ASeekIsANoteOnlyIfTheResultsAreRight) {
+  const PartitionKey changelog{"changelog", 0};
+  FinalLogs logs;
+  logs[changelog].offsets = {0, 1, 2};
+  evidence.failures = {{At(6), kProgramKilled}};
+  evidence.jumps = {{"billing", changelog, 0, 3, 0, false, At(7)}};
+  const auto is_note = [&](const std::vector<Work>& works) {
+    const std::vector<Finding> findings = Judge(evidence, logs, works).findings;
+    const auto skip = std::ranges::find(findings, Kind::kSkipped, &Finding::kind);
+    return skip != findings.end() && skip->is_note;
+  };
+  EXPECT_TRUE(is_note({work}));
+  EXPECT_FALSE(is_note({}));
+  EXPECT_FALSE(is_note({work, {.results = kInvariant, .items = {}, .violation = "7 is not 10"}}));
+  evidence.jumps[0].out_of_range = true;
+  EXPECT_FALSE(is_note({work}));
+  evidence.jumps[0].out_of_range = false;
+  Miss(15);
+  EXPECT_FALSE(is_note({work}));
+}
+
+TEST_F(JudgeWorkTest, AResultThatWasNeverSentIsDatedByItsNeighbours) {
+  work.items.push_back({.input = {}, .offset = -1, .name = "5", .results = {}, .number = 5});
+  Write(3, "3", 0, 30);
+  Write(4, "6", 0, 100);
+  evidence.failures = {
+      {At(6), kProgramKilled}, {At(29), "writes fail", At(32)}, {At(31), "outage", At(99)}};
+  EXPECT_EQ(Only().beside, "outage");
+  evidence.failures.push_back({At(50), kProgramKilled});
+  EXPECT_EQ(Only().beside, kProgramKilled);
+}
+
+TEST_F(JudgeWorkTest, ACommitInAnOutageHasIgnoredATimeout) {
+  Miss(15);
+  evidence.failures = {{At(11), "outage all nodes", At(60)}};
+  EXPECT_EQ(Only().remedy, Remedy::kCheckDelivery);
+  EXPECT_EQ(Only().beside, "outage all nodes");
+  evidence.failures.push_back({At(21), kProgramKilled});
+  EXPECT_EQ(Only().remedy, Remedy::kCommitLater);
 }
 
 TEST_F(JudgeWorkTest, ARestartAtTheEndIsNotBlamedOnTheCommit) {
   Miss(5);
   evidence.failures = {{At(6), kProgramKilled}};
-  evidence.end_lookups[kOrders] = At(7);
+  evidence.first_end_lookups[kOrders] = evidence.end_lookups[kOrders] = At(7);
   EXPECT_EQ(Only().remedy, Remedy::kEarliest);
   evidence.end_lookups[kOrders] = At(11);  // it had an offset by then
   EXPECT_EQ(Only().remedy, Remedy::kCommitLater);

@@ -47,7 +47,8 @@ json StepJson(const json& verdict, const std::vector<StepReport>& steps, size_t 
 }  // namespace
 
 std::string WithPlanCoverage(const std::string& verdict, const std::vector<StepReport>& steps,
-                             const std::string& shortfall) {
+                             const std::string& shortfall,
+                             const std::vector<std::string>& left_out) {
   json parsed = ParseOwnJson(verdict);
   std::set<std::string> events;
   for (const json& event : parsed["events"]) events.insert(event.value("what", ""));
@@ -74,6 +75,7 @@ std::string WithPlanCoverage(const std::string& verdict, const std::vector<StepR
     if (!has_failure && parsed["findings"].empty())
       parsed["not_judged"] = "no failure of the plan happened";
   }
+  for (const std::string& what : left_out) parsed["not_checked"].push_back(what);
   const auto refused = std::ranges::find_if(steps, &StepReport::was_refused);
   if (refused != steps.end() && parsed["findings"].empty())
     parsed["not_judged"] = "`" + refused->line + "` was refused: " + refused->skipped;

@@ -26,8 +26,9 @@ struct StepReport {
 // Returns `verdict` (verdict_json.h) with the steps that happened as `steps`, their number as
 // `steps_happened`, and the others under `not_checked`. With neither a finding nor a failure that
 // happened, it also gets `not_judged`; likewise with a refused step, or a `shortfall` of inputs
-// (service/input_pace.h).
+// (service/input_pace.h). What the plan has `left_out` is not checked either.
 std::string WithPlanCoverage(const std::string& verdict, const std::vector<StepReport>& steps,
-                             const std::string& shortfall = "");
+                             const std::string& shortfall = "",
+                             const std::vector<std::string>& left_out = {});
 
 }  // namespace quorate::chaos

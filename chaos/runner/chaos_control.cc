@@ -32,8 +32,11 @@ absl::Status Unreached(absl::Status status) {
 
 absl::Status InjectIntoQuickstart(const QuickstartRecord& quickstart, int32_t node,
                                   const NodeFault& fault) {
-  if (fault.timing.duration > Micros(0))
-    return absl::InvalidArgumentError("--for needs a cluster from `quorate cluster up --chaos`");
+  if (fault.timing.needs_proxy()) {
+    return absl::InvalidArgumentError(
+        absl::StrFormat("%s needs a cluster from `quorate cluster up --chaos`",
+                        fault.timing.duration > Micros(0) ? "--for" : "this option"));
+  }
   if (node != kAllNodes)
     return InjectQuickstartFault(quickstart, NodeId(node), fault.name, fault.anyway);
   // A node that starts without a majority does not serve, so only the last one is waited for.

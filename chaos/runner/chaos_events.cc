@@ -12,6 +12,7 @@
 #include "absl/strings/cord.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
+#include "absl/time/time.h"
 #include "admin/configs.h"
 #include "admin/group_changes.h"
 #include "admin/quorum.h"
@@ -20,6 +21,7 @@
 #include "base/posix/posix_clock.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
+#include "chaos/rule.h"
 #include "client/blocking/admin_client.h"
 #include "node/stop_signal.h"
 #include "proto/kafka/messages/consumer_group_describe.h"
@@ -154,7 +156,7 @@ absl::Status Tell(const Order& order) {
 }
 
 std::string OutcomeOf(const ChaosEvent& event) {
-  if (event.timing.duration > Micros(0)) return ": " + event.name + event.timing.Text();
+  if (event.timing.needs_proxy()) return ": " + event.name + event.timing.Text();
   if (event.name == "kill") return " was killed with SIGKILL, and restarts";
   if (event.name == "stop") return " stays down until you start it";
   if (event.name == "start") return " starts";
@@ -392,18 +394,40 @@ absl::StatusOr<std::string> Fence(const Order& order) {
   return Remembered(order, Insist([&order] { return FenceOnce(order); }));
 }
 
+// As when too few replicas are in sync. Coordinators then cannot write either.
+absl::StatusOr<std::string> RejectWrites(const Order& order) {
+  const bool is_all = order.event.target == "all";
+  const std::string life = absl::FormatDuration(absl::FromChrono(order.event.timing.duration));
+  std::vector<std::string> rules = {
+      absl::StrFormat("produce%s -> NOT_ENOUGH_REPLICAS",
+                      is_all ? "" : " topic=" + chaos::PatternFor(order.event.target))};
+  if (is_all) {
+    rules.emplace_back(
+        "offset-commit,txn-offset-commit,add-offsets-to-txn,add-partitions-to-txn,end-txn -> "
+        "COORDINATOR_NOT_AVAILABLE");
+  }
+  for (const std::string& rule : rules)
+    Q_RETURN_IF_ERROR(order.control.Ask("POST", "/v1/rules?for=" + life, rule).status());
+  return absl::StrFormat("Writes to %s fail for %s",
+                         is_all ? "all topics" : Printable(order.event.target), life);
+}
+
 struct Kind {
   const char* name;
   absl::StatusOr<std::string> (*run)(const Order&);
 };
 
 constexpr Kind kKinds[] = {
-    {"kill", OrderOne},       {"stop", OrderOne},         {"start", OrderOne},
-    {"restart", OrderOne},    {"pause", OrderOne},        {"resume", OrderOne},
-    {"isolate", OrderOne},    {"fill-disk", OrderOne},    {"slow-disk", OrderOne},
-    {"stall-disk", OrderOne}, {"slow-network", OrderOne}, {"reset-links", OrderOne},
-    {"heal", OrderOne},       {"move-leader", Move},      {"move-coordinator", Move},
-    {"lose-tail", LoseTail},  {"expire", Expire},         {"fence", Fence},
+    {"kill", OrderOne},         {"stop", OrderOne},
+    {"start", OrderOne},        {"restart", OrderOne},
+    {"pause", OrderOne},        {"resume", OrderOne},
+    {"isolate", OrderOne},      {"fill-disk", OrderOne},
+    {"slow-disk", OrderOne},    {"stall-disk", OrderOne},
+    {"slow-network", OrderOne}, {"reset-links", OrderOne},
+    {"heal", OrderOne},         {"move-leader", Move},
+    {"move-coordinator", Move}, {"lose-tail", LoseTail},
+    {"expire", Expire},         {"fence", Fence},
+    {"outage", OrderOne},       {"reject-writes", RejectWrites},
 };
 
 // nullptr if there is none.

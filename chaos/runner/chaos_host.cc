@@ -39,6 +39,7 @@ ChaosHost::ChaosHost(const Options& options, const std::optional<TlsNetwork::Opt
   proxy.service_of = ServiceOfConnection;
   proxy.asks_for_login = options.login.security().uses_sasl();
   proxy_ = std::make_unique<chaos::ChaosProxy>(thread_.loop(), of_proxy, std::move(proxy));
+  proxy_->SetWatching(options.is_watching);
   chaos::ChaosControl::Hands hands;
   const ClusterAccess brokers = options.login.At(ListOf(options.proxy.brokers));
   hands.read_logs = [this, brokers](auto partitions, auto done) {
@@ -104,6 +105,10 @@ void ChaosHost::OrderNodes(const Options& options, int32_t node, const std::stri
       });
 }
 
+void ChaosHost::Watch() {
+  thread_.loop()->Post([this] { proxy_->SetWatching(true); });
+}
+
 void ChaosHost::Take(Order order) {
   const MutexLock lock(&mu_);
   orders_.push_back(std::move(order));
@@ -115,7 +120,9 @@ absl::Status ChaosHost::Open(const Options& options) {
   Q_RETURN_IF_ERROR(proxy_->Start());
   Q_RETURN_IF_ERROR(control_->Start(options.control));
   for (const auto& [node, real] : options.nodes) {
-    Q_ASSIGN_OR_RETURN(const Endpoint door, proxy_->DoorOf(node.value(), real));
+    Q_ASSIGN_OR_RETURN(const Endpoint door, options.has_bootstrap_doors
+                                                ? proxy_->OpenBootstrapDoor(node.value(), real)
+                                                : proxy_->DoorOf(node.value(), real));
     absl::StrAppendFormat(&bootstrap_, "%s%s", bootstrap_.empty() ? "" : ",", door.ToString());
   }
   if (bootstrap_.empty()) bootstrap_ = proxy_->local().ToString();
@@ -155,8 +162,11 @@ void ChaosHost::RunOrders(LocalCluster& cluster) {
   }
 }
 
-absl::StatusOr<std::unique_ptr<ClusterProxy>> StartChaosProxy(LocalCluster& cluster,
-                                                              FileSystem& files, uint64_t seed) {
+namespace {
+
+absl::StatusOr<std::unique_ptr<ClusterProxy>> StartProxyBefore(LocalCluster& cluster,
+                                                               FileSystem& files, uint64_t seed,
+                                                               bool has_bootstrap_doors) {
   ChaosHost::Options options;
   Q_ASSIGN_OR_RETURN(options.login, cluster.access());
   const bool secure = !cluster.user_folder().empty();
@@ -166,6 +176,7 @@ absl::StatusOr<std::unique_ptr<ClusterProxy>> StartChaosProxy(LocalCluster& clus
     Q_ASSIGN_OR_RETURN(options.shown, IssueKeysOfProxy(authority, PosixClock().WallNow()));
   }
   options.takes_orders = true;
+  options.has_bootstrap_doors = has_bootstrap_doors;
   options.proxy.seed = seed;
   for (const LocalNode& node : cluster.nodes()) {
     options.proxy.brokers.push_back(node.client);
@@ -174,6 +185,19 @@ absl::StatusOr<std::unique_ptr<ClusterProxy>> StartChaosProxy(LocalCluster& clus
   Q_ASSIGN_OR_RETURN(std::unique_ptr<ChaosHost> host, ChaosHost::Start(options));
   if (secure) Q_RETURN_IF_ERROR(cluster.SendClientsTo(host->bootstrap()));
   return host;
+}
+
+}  // namespace
+
+absl::StatusOr<std::unique_ptr<ClusterProxy>> StartChaosProxy(LocalCluster& cluster,
+                                                              FileSystem& files, uint64_t seed) {
+  return StartProxyBefore(cluster, files, seed, /*has_bootstrap_doors=*/false);
+}
+
+absl::StatusOr<std::unique_ptr<ClusterProxy>> StartChaosProxyOfPlan(LocalCluster& cluster,
+                                                                    FileSystem& files,
+                                                                    uint64_t seed) {
+  return StartProxyBefore(cluster, files, seed, /*has_bootstrap_doors=*/true);
 }
 
 }  // namespace quorate

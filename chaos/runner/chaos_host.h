@@ -45,6 +45,8 @@ absl::StatusOr<TlsKeys> IssueKeysOfProxy(const Authority& authority, int64_t now
 
 // Starts a ChaosHost with a listener for each node of a kept cluster.
 StartProxy StartChaosProxy;
+// The same with Options::has_bootstrap_doors, for a plan that gives brokers new addresses.
+StartProxy StartChaosProxyOfPlan;
 
 class ChaosHost : public ClusterProxy {
  public:
@@ -57,6 +59,10 @@ class ChaosHost : public ClusterProxy {
     Endpoint control{"127.0.0.1", 0};
     // Those whose doors clients shall know from the start; else they begin at the front door.
     std::vector<std::pair<NodeId, Endpoint>> nodes;
+    // Clients begin at other addresses of those nodes than the metadata names, as behind a load
+    // balancer. So they can still start when every broker has a new address.
+    bool has_bootstrap_doors = false;
+    bool is_watching = true;  // Otherwise the proxy only relays until Watch.
     // Somebody calls RunOrders.
     bool takes_orders = false;
     // Else, if it is given, does to the process of a node what was asked for, by the words of
@@ -72,6 +78,8 @@ class ChaosHost : public ClusterProxy {
   const std::string& bootstrap() const override { return bootstrap_; }
   const std::string& url() const override { return url_; }
   void RunOrders(LocalCluster& cluster) override;
+  // It precedes the requests of any client that starts after this call.
+  void Watch();
 
  private:
   struct Order {

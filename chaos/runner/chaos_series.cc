@@ -15,9 +15,11 @@
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "chaos/evidence.h"
+#include "chaos/plan_units.h"
 #include "chaos/rule.h"
 #include "chaos/runner/chaos_events.h"
 #include "chaos/runner/second_instance.h"
+#include "chaos/service/error_response.h"
 
 namespace quorate {
 namespace {
@@ -68,6 +70,9 @@ absl::StatusOr<bool> ChaosSeries::Run(const std::vector<PlanStep>& plan, Micros 
   const std::vector<Micros> pauses = chaos::PausesBefore(plan, time);
   steps_ = static_cast<size_t>(std::ranges::count_if(plan, &PlanStep::is_fault));
   calm_ = calm;
+  for (const PlanStep& step : plan) {
+    if (step.kind == PlanStep::Kind::kWait) work_time_.Expect(DurationOf(step));
+  }
   MonoTime events_end = clock_.Now();
   const auto reckon = [&](size_t next) {
     Micros until_step{0};
@@ -86,6 +91,7 @@ absl::StatusOr<bool> ChaosSeries::Run(const std::vector<PlanStep>& plan, Micros 
     const PlanStep& step = plan[i];
     const bool is_wait = step.kind == PlanStep::Kind::kWait;
     reckon(i);
+    if (is_wait) work_time_.BeginWait(clock_.Now(), DurationOf(step));
     Q_ASSIGN_OR_RETURN(const bool goes_on, Wait(is_wait ? DurationOf(step) : pauses[i]));
     if (!goes_on) return false;
     step_times_.push_back(clock_.Now());
@@ -93,7 +99,7 @@ absl::StatusOr<bool> ChaosSeries::Run(const std::vector<PlanStep>& plan, Micros 
     reports_.back().is_wait = is_wait;
     if (is_wait) continue;
     const absl::StatusOr<std::string> done = Do(step);
-    if (done.ok()) events_end = std::max(events_end, clock_.Now() + step.timing.duration);
+    if (done.ok()) events_end = std::max(events_end, clock_.Now() + step.timing.span());
     const std::string how =
         done.ok() ? *done : absl::StrFormat("skipped, because %s", done.status().message());
     reports_.back().skipped = std::string(done.status().message());
@@ -230,13 +236,22 @@ absl::StatusOr<std::string> ChaosSeries::FailCall(const PlanStep& step) {
   using Fate = chaos::DependencyDirector::Fate;
   if (calls_ == nullptr) return NotApplicable("it needs --dependency");
   const Micros outage(absl::ToInt64Microseconds(step.time));
-  calls_->Arm(step.target, step.what == "lose" ? Fate::kDoomed : Fate::kClose, outage);
+  if (step.http_status != 0) {
+    calls_->ArmErrors(step.target, step.http_status, outage);
+  } else {
+    calls_->Arm(step.target, step.what == "lose" ? Fate::kDoomed : Fate::kClose, outage);
+  }
   const absl::Cleanup disarm = [this] { calls_->Disarm(); };
   for (const MonoTime end = clock_.Now() + kRequestTimeout; !calls_->has_struck();) {
-    if (clock_.Now() >= end) return NotApplicable("the application made no such call");
+    if (clock_.Now() >= end) {
+      return NotApplicable(step.http_status == 0 ? "the application made no such call"
+                                                 : std::string("the application made no call in ") +
+                                                       chaos::kErrorProtocols);
+    }
     Q_ASSIGN_OR_RETURN(const bool goes_on, Wait(Millis(kLookMs)));
     if (!goes_on) return absl::CancelledError("interrupted");
   }
+  has_failed_call_ = true;
   Q_RETURN_IF_ERROR(Tell(step.line));
   Q_RETURN_IF_ERROR(Wait(outage).status());
   return "done";

@@ -25,6 +25,7 @@
 #include "chaos/runner/chaos_control.h"
 #include "chaos/runner/chaos_program.h"
 #include "chaos/service/planned_calls.h"
+#include "chaos/service/work_time.h"
 #include "node/stop_signal.h"
 
 namespace quorate {
@@ -50,8 +51,13 @@ class ChaosSeries {
   }
   // `calls` outlives this, and carries out the steps that begin with `dependency`.
   void OnDependency(chaos::PlannedCalls* calls) { calls_ = calls; }
-  // About how long the plan will still take, without the calm.
-  Micros Remaining() const { return std::max(end_ - calm_ - clock_.Now(), least_remaining_); }
+  bool has_failed_call() const { return has_failed_call_; }
+  // The time by which inputs are paced, and about how much of it the plan has left before the calm.
+  MonoTime WorkNow() const { return work_time_.At(clock_.Now()); }
+  Micros WorkRemaining() const {
+    const MonoTime now = clock_.Now();
+    return work_time_.Remaining(now, std::max(end_ - calm_ - now, least_remaining_));
+  }
   const std::vector<chaos::StepReport>& reports() const { return reports_; }
   // When each step began.
   const std::vector<MonoTime>& step_times() const { return step_times_; }
@@ -107,6 +113,8 @@ class ChaosSeries {
   MonoTime end_;                            // as far as it is known
   Micros calm_{0};
   Micros least_remaining_{0};
+  chaos::WorkTime work_time_;
+  bool has_failed_call_ = false;
 };
 
 }  // namespace quorate

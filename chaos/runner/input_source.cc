@@ -30,8 +30,12 @@ class TopicSource final : public InputSource {
       if (report.status.ok() && report.opaque != 0)
         accepted_.push_back({static_cast<int64_t>(report.opaque), report.partition, report.offset});
     };
-    Q_ASSIGN_OR_RETURN(producer_,
-                       Producer::Create(brokers, {{"enable.idempotence", "true"}}, on_report));
+    // Inputs outlast any outage of the cluster, and continue right after it.
+    Q_ASSIGN_OR_RETURN(producer_, Producer::Create(brokers,
+                                                   {{"enable.idempotence", "true"},
+                                                    {"delivery.timeout.ms", "0"},
+                                                    {"reconnect.backoff.max.ms", "500"}},
+                                                   on_report));
     return absl::OkStatus();
   }
 

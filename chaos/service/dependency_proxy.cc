@@ -13,6 +13,8 @@ namespace {
 constexpr size_t kRelayReadBytes = size_t{64} << 10;
 constexpr size_t kRelayMaxUnsent = size_t{1} << 20;
 constexpr Millis kRelayConnectTimeout{5000};
+// Closing while the request still arrives would reset the connection, and the error would be lost.
+constexpr Millis kCloseAfterError{200};
 
 }  // namespace
 
@@ -61,9 +63,22 @@ class DependencyProxy::Relay {
     return fate != DependencyDirector::Fate::kClose;
   }
 
+  // Returns whether the call has got an error.
+  bool MaybeFail(std::string_view bytes) {
+    std::string error = proxy_.env_.director->ErrorFor({proxy_.name_, service_, bytes});
+    if (error.empty()) return false;
+    has_failed_ = true;
+    client_.connection->Send({SharedBytes::FromString(std::move(error))});
+    proxy_.env_.loop->RunAfter(kCloseAfterError, proxy_.guard_.Wrap([proxy = &proxy_, id = id_] {
+      proxy->relays_.erase(id);
+    }));
+    return true;
+  }
+
   void OnRead(End& from, std::string_view bytes) {
     Connection* const to = Other(from).connection.get();
     if (to == nullptr) return;  // This end only waits until the last bytes for it have left.
+    if (has_failed_ || (&from == &client_ && !is_calling_ && MaybeFail(bytes))) return;
     if (!Admit(from, bytes)) return Destroy();
     to->Send({SharedBytes::FromString(std::string(bytes))});
     if (to->unsent_bytes() > kRelayMaxUnsent) from.connection->PauseReading();
@@ -88,6 +103,7 @@ class DependencyProxy::Relay {
   End server_{this};
   bool is_calling_ = false;  // the client has sent the last bytes
   bool is_doomed_ = false;
+  bool has_failed_ = false;  // Nothing passes any more.
 };
 
 DependencyProxy::DependencyProxy(Env env, std::string name, Endpoint target)

@@ -41,6 +41,8 @@ class DependencyDirector {
   virtual ~DependencyDirector() = default;
   // While it is not, connections close at their next activity.
   virtual bool IsReachable(std::string_view dependency) = 0;
+  // What the client gets in place of the dependency's response. Empty: OnCall decides.
+  virtual std::string ErrorFor(const Call& /*call*/) { return ""; }
   virtual Fate OnCall(const Call& call) = 0;
   // Also if the connection closes without a response.
   virtual void OnDoomedResponse() = 0;

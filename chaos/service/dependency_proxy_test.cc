@@ -93,6 +93,22 @@ TEST_F(DependencyProxyTest, ClosesBeforeTheCallOrInPlaceOfItsResponse) {
   EXPECT_EQ(Call("third").got, "third");
 }
 
+TEST_F(DependencyProxyTest, CallsGetAnErrorInTheirProtocolForATime) {
+  using namespace std::string_literals;
+  const std::string http = "POST /charge HTTP/1.1\r\n\r\n";
+  calls_.ArmErrors("db", 429, 3 * kCallTime);
+  EXPECT_EQ(Call("unknown").got, "unknown");
+  EXPECT_FALSE(calls_.has_struck());
+  const CallEnd& failed = Call(http);
+  EXPECT_TRUE(failed.got.starts_with("HTTP/1.1 429 ") && failed.is_closed);
+  EXPECT_EQ(servers_.back().got, "");
+  EXPECT_TRUE(Call("*1\r\n$4\r\nPING\r\n").got.starts_with("-LOADING"));
+  const std::string error = Call("Q\0\0\0\6;\0"s).got;
+  EXPECT_TRUE(error.starts_with("E\0\0\0"s) && error[4] + 1 == std::ssize(error));
+  world_.RunUntil(world_.now() + kCallTime);
+  EXPECT_EQ(Call(http).got, http);
+}
+
 TEST_F(DependencyProxyTest, AnOutageEnds) {
   calls_.Arm("db", DependencyDirector::Fate::kClose, 3 * kCallTime);
   EXPECT_TRUE(Call("first").is_closed);

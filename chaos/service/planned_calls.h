@@ -23,11 +23,14 @@ class PlannedCalls final : public DependencyDirector {
   // The next call to `dependency` has this fate, and the dependency is then unreachable for
   // `outage`.
   void Arm(std::string dependency, Fate fate, Micros outage);
+  // From the next call to `dependency` in a known protocol on, such calls get an error for `time`.
+  void ArmErrors(std::string dependency, int http_status, Micros time);
   void Disarm();
   bool has_struck() const;
 
   // DependencyDirector
   bool IsReachable(std::string_view dependency) override;
+  std::string ErrorFor(const Call& call) override;
   Fate OnCall(const Call& call) override;
   void OnDoomedResponse() override {}
 
@@ -36,6 +39,7 @@ class PlannedCalls final : public DependencyDirector {
   mutable Mutex mu_;
   std::string dependency_ ABSL_GUARDED_BY(mu_);
   Fate fate_ ABSL_GUARDED_BY(mu_) = Fate::kPass;
+  int http_status_ ABSL_GUARDED_BY(mu_) = 0;  // 0: no errors are armed
   Micros outage_ ABSL_GUARDED_BY(mu_){0};
   bool has_struck_ ABSL_GUARDED_BY(mu_) = false;
   MonoTime outage_end_ ABSL_GUARDED_BY(mu_);

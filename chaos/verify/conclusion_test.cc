@@ -155,8 +155,8 @@ TEST_F(ConclusionTest, TheRecordedPlanHasTheRealDurationsAndParses) {
   ASSERT_TRUE(plan.ok()) << plan.status();
   std::vector<std::string> lines;
   for (const chaos::PlanStep& step : *plan) lines.push_back(step.line);
-  EXPECT_THAT(lines, ::testing::ElementsAre("do kill 1 --for 20.0s", "wait 39.0s",
-                                            "do stop 3 --for 5.0s", "wait 5.0s"));
+  EXPECT_THAT(lines, ::testing::ElementsAre("do kill 1 --for 20.0s --linger 9.0s", "wait 39.0s",
+                                            "do stop 3 --for 5.0s", "wait 25.0s"));
 }
 
 TEST_F(ConclusionTest, ReportsKeepTextAsTextAndPassOnlyWhatWasChecked) {

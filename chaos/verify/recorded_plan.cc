@@ -2,16 +2,17 @@
 
 #include <algorithm>
 #include <chrono>
-#include <iterator>
-#include <map>
 #include <vector>
 
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
+#include "chaos/incident_plan.h"
 #include "chaos/verify/absence.h"
-#include "history/moment.h"
 
 namespace quorate::verify {
 namespace {
+
+using chaos::Incident;
 
 // A broker that still leads so long after it left has not handed its partitions over.
 constexpr Micros kCrashEvidence = Millis(500);
@@ -20,36 +21,47 @@ constexpr Micros kBeforeDeparture = std::chrono::seconds(15);
 constexpr Micros kLeastPause = std::chrono::seconds(1);
 constexpr Micros kSameMove = std::chrono::seconds(1);
 
-std::string PlanDuration(Micros time) {
-  return absl::StrFormat("%.1fs", std::max(0.1, static_cast<double>(time.count()) / 1e6));
-}
-
-const char* EventFor(const Observation& seen, const Absence& absence) {
-  if (!absence.was_unreachable) return absence.was_silent ? "pause" : "isolate";
+Incident::Kind KindOfAbsence(const Observation& seen, const Absence& absence) {
+  using enum Incident::Kind;
+  if (!absence.was_unreachable) return absence.was_silent ? kSilence : kIsolation;
   const MonoTime later = std::min(absence.begin + kCrashEvidence, absence.end);
   const auto still_leads = [&](const PartitionStart& partition) {
     return LeaderBefore(seen, partition.name, later) == absence.broker;
   };
-  return std::ranges::any_of(seen.partitions, still_leads) ? "kill" : "stop";
+  return std::ranges::any_of(seen.partitions, still_leads) ? kCrash : kShutdown;
+}
+
+Incident IncidentOf(const Observation& seen, const Absence& absence) {
+  using enum Incident::Kind;
+  Incident incident{.kind = KindOfAbsence(seen, absence),
+                    .begin = seen.time.WallAt(absence.begin),
+                    .end = seen.time.WallAt(absence.end),
+                    .source = absl::StrFormat("Broker %d %s at %s", absence.broker,
+                                              absence.has_left() ? "left" : "stopped responding",
+                                              seen.time.Text(absence.begin)),
+                    .broker = absence.broker};
+  for (const ClusterEvent& event : seen.events) {
+    if (event.broker != absence.broker || event.at < absence.begin || event.at > absence.end)
+      continue;
+    const bool may_linger = incident.kind == kCrash || incident.kind == kSilence;
+    if (event.kind == ClusterEvent::Kind::kUnlisted && may_linger && incident.linger == Millis(0))
+      incident.linger = std::chrono::duration_cast<Millis>(event.at - absence.begin);
+    if (event.kind == ClusterEvent::Kind::kNewAddress && absence.was_unreachable) {
+      incident.old_address =
+          absence.was_silent ? chaos::OldAddress::kSilent : chaos::OldAddress::kRefusing;
+    }
+  }
+  return incident;
 }
 
 }  // namespace
 
 std::string RecordedPlan(const Observation& observation) {
-  std::multimap<MonoTime, std::string> steps;  // each with its title
+  chaos::Incidents story{observation.brokers, {}, {}};
   const std::vector<Absence> absences = AbsencesIn(observation);
-  MonoTime end = observation.time.begin;
   for (const Absence& absence : absences) {
-    if (!absence.has_left() && absence.end - absence.begin < kLeastPause) continue;
-    const auto node =
-        std::ranges::find(observation.brokers, absence.broker) - observation.brokers.begin() + 1;
-    steps.emplace(
-        absence.begin,
-        absl::StrFormat("# Broker %d %s at %s\ndo %s %d --for %s\n", absence.broker,
-                        absence.has_left() ? "left" : "stopped responding",
-                        observation.time.Text(absence.begin), EventFor(observation, absence), node,
-                        PlanDuration(absence.end - absence.begin)));
-    end = std::max(end, absence.end);
+    if (absence.has_left() || absence.end - absence.begin >= kLeastPause)
+      story.incidents.push_back(IncidentOf(observation, absence));
   }
   MonoTime last_move = observation.time.begin - kSameMove;
   for (const ClusterEvent& event : observation.events) {
@@ -62,18 +74,12 @@ std::string RecordedPlan(const Observation& observation) {
     };
     if (std::ranges::any_of(absences, explains) || event.at - last_move < kSameMove) continue;
     last_move = event.at;
-    steps.emplace(event.at, absl::StrFormat("# A leader moved at %s\ndo move-leader {topic}/0\n",
-                                            observation.time.Text(event.at)));
+    const WallMillis at = observation.time.WallAt(event.at);
+    story.incidents.push_back({Incident::Kind::kLeaderChange, at, at,
+                               "A leader moved at " + observation.time.Text(event.at)});
   }
-  std::string plan =
-      absl::StrFormat("# Recorded from %s. Run it with --nodes %d.\n\n",
-                      TimeText(observation.time.wall_ms), observation.brokers.size());
-  for (auto step = steps.begin(); step != steps.end(); ++step) {
-    const auto next = std::next(step);
-    const MonoTime until = next == steps.end() ? end : next->first;
-    plan += step->second + "wait " + PlanDuration(until - step->first) + "\n";
-  }
-  return steps.empty() ? plan + "# Nothing happened\nwait 1s\n" : plan;
+  const std::string plan = absl::StrJoin(chaos::IncidentPlan(story).lines, "\n") + "\n";
+  return story.incidents.empty() ? plan + "# Nothing happened\nwait 1s\n" : plan;
 }
 
 }  // namespace quorate::verify

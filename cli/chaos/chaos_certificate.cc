@@ -121,8 +121,8 @@ void AddCertificateOptions(Command run, CertificateOptions* options) {
       .Excludes(cluster)
       .Excludes(secure)
       .Excludes(run.Get("--nodes"));
-  AddConfigOption(run, &options->command_config, "Client properties file for that cluster")
-      .Needs(cluster);
+  AddConfigOption(run, &options->command_config,
+                  "Client properties file for that cluster, or for that of --replay");
   run.Add("--node-program", &options->node_program,
           "Executable that kills and restarts the nodes of that cluster, called with NODE ACTION")
       .Needs(cluster);

@@ -130,6 +130,7 @@ class ChaosConfig {
     if (key == "accept" || key == "plan" || key == "report" || key == "junit" ||
         key == "input-schema")
       return PathFrom(text);
+    if (key == "replay" && text.find(':') == std::string::npos) return PathFrom(text);
     const bool names_ids = key == "match" || key == "input-id";
     const bool is_command =
         key == "setup" || key.ends_with("-command") || (names_ids && chaos::IsIdCommand(text));

@@ -2,6 +2,7 @@
 #include "chaos/runner/chaos_events.h"
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <string>
 #include <utility>
@@ -24,9 +25,8 @@ namespace {
 struct EventOptions {
   ChaosOptions chaos;
   ChaosEvent event;
-  std::string duration;
-  std::string round_trip;
-  std::string command_config;  // for the cluster behind the proxy
+  std::map<std::string, std::string> timing;  // by chaos::kEventOptions
+  std::string command_config;                 // for the cluster behind the proxy
 };
 
 // "quorate chaos do kill 1   # or 2, 3", for who named no node.
@@ -51,8 +51,7 @@ std::string NextFor(const EventOptions& options, const absl::Status& refusal) {
 }
 
 int Do(EventOptions options) {
-  const auto timing =
-      chaos::ParseEventTiming(options.event.name, options.duration, options.round_trip);
+  const auto timing = chaos::ParseEventTiming(options.event.name, options.timing);
   if (!timing.ok()) return ReportUsage(options.event.name, timing.status());
   options.event.timing = *timing;
   absl::StatusOr<ClusterAccess> login = ClusterAccess::ByFile("", options.command_config);
@@ -98,9 +97,14 @@ void RegisterChaosEvents(Command chaos) {
   command.Add("event", &options->event.name, "The fault").Required().OneOf(ChaosEventNames());
   command.Add("target", &options->event.target, "The node, partition, group or producer; see below")
       .Required();
-  command.Add("--for", &options->duration,
-              "How long stop, kill, pause, isolate, stall-disk or slow-network lasts, up to 24h");
-  command.Add("--round-trip", &options->round_trip,
+  command.Add("--for", &options->timing["for"], "How long the fault lasts, up to 24h");
+  command.Add("--linger", &options->timing["linger"],
+              "After kill or pause, the metadata still names the node for so long, as on Kafka");
+  command.Add("--new-address", &options->timing["new-address"],
+              "The node returns at a new address; say what the old one does: silent or refuse");
+  command.Add("--warm-up", &options->timing["warm-up"],
+              "The node returns, and accepts connections for so long before it responds");
+  command.Add("--round-trip", &options->timing["round-trip"],
               "The round-trip time that slow-network adds, up to 1m (default: 300ms)");
   command.AddFlag("--anyway", &options->event.anyway,
                   "Proceed even if too few nodes would remain to accept writes");
@@ -120,6 +124,8 @@ void RegisterChaosEvents(Command chaos) {
       "  expire GROUP: the session of one member expires\n"
       "  fence TRANSACTIONAL-ID: its producer is fenced\n"
       "These need a cluster from `quorate cluster up --chaos`:\n"
+      "  outage NODE --for 70s: it runs, but clients cannot reach it\n"
+      "  reject-writes TOPIC --for 30s, or all: writes fail while reads work\n"
       "  isolate NODE: only clients can reach it\n"
       "  fill-disk, slow-disk NODE: its disk is full, or each sync is slow\n"
       "  stall-disk NODE: all its writes and syncs block\n"
@@ -129,6 +135,7 @@ void RegisterChaosEvents(Command chaos) {
       "Examples:\n"
       "  quorate chaos do kill leader:orders/0\n"
       "  quorate chaos do stall-disk leader:orders/0 --for 5s\n"
+      "  quorate chaos do kill 2 --for 40s --linger 9s --new-address silent\n"
       "  quorate chaos do expire billing");
 
   auto jump = std::make_shared<JumpOptions>();

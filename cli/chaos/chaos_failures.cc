@@ -47,7 +47,8 @@ absl::Status CheckClusterStep(const chaos::PlanStep& step, const CertificateOpti
   if (step.kind == Kind::kClock)
     return absl::InvalidArgumentError("it would delete records that the test has to read back");
   if (step.kind == Kind::kEvent) {
-    const bool needs_nodes = step.what != "expire" && step.what != "fence";
+    const bool needs_nodes = step.what != "expire" && step.what != "fence" &&
+                             step.what != "outage" && step.what != "reject-writes";
     if (needs_nodes && !options.bootstrap.empty() && options.node_program.empty())
       return absl::InvalidArgumentError("on this cluster it needs --node-program");
     return absl::OkStatus();
@@ -156,7 +157,7 @@ absl::StatusOr<std::string> Failures::Do(const ChaosEvent& event) {
   if (event.name == "expire") workload_.BeginExpiry();
   absl::StatusOr<std::string> done = DoChaosEvent(control_, event);
   if (event.name == "expire") workload_.EndExpiry();
-  if (done.ok()) event_end_ = std::max(event_end_, clock_.Now() + event.timing.duration);
+  if (done.ok()) event_end_ = std::max(event_end_, clock_.Now() + event.timing.span());
   return done;
 }
 
@@ -177,7 +178,7 @@ FailureKind Failures::OfStep(const chaos::PlanStep& step) {
   if (step.kind == chaos::PlanStep::Kind::kRule)
     return Rule(step.title, with_names(step.what), step.life);
   const ChaosEvent event{step.what, with_names(step.target), step.anyway, step.timing};
-  return {step.title, [this, event] { return Do(event); }, step.timing.duration, step.is_fault()};
+  return {step.title, [this, event] { return Do(event); }, step.timing.span(), step.is_fault()};
 }
 
 std::string Failures::Partition() {

@@ -1,5 +1,6 @@
 // quorate chaos run: a program meets one failure after the other, and is judged.
 #include <algorithm>
+#include <array>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <optional>
@@ -12,79 +13,38 @@
 #include "base/json_parse.h"
 #include "base/status_macros.h"
 #include "chaos/plan.h"
-#include "chaos/results/poison.h"
-#include "chaos/runner/chaos_events.h"
 #include "chaos/runner/chaos_program.h"
+#include "chaos/scenarios.h"
 #include "chaos/service/input_pace.h"
+#include "chaos/service/work_time.h"
 #include "chaos/verdict_json.h"
 #include "cli/chaos/chaos_config.h"
 #include "cli/chaos/chaos_failures.h"
 #include "cli/chaos/chaos_options.h"
 #include "cli/chaos/fault_free_runs.h"
+#include "cli/chaos/plan_choice.h"
 #include "cli/chaos/plan_run.h"
 #include "cli/chaos/reproduction.h"
 #include "cli/chaos/service_flags.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/terminal.h"
 #include "cli/terminal/text.h"
-#include "cli/terminal/text_file.h"
 
 namespace quorate {
 namespace {
 
 using nlohmann::json;
 
-std::vector<std::string> WithPoison(const RunOptions& options, std::vector<std::string> lines) {
-  for (const std::string_view poison : chaos::kPoisons) {
-    if (options.service->options.poison) lines.push_back("input " + std::string(poison));
-  }
-  return lines;
-}
-
-std::vector<std::string> DefaultPlanFor(const RunOptions& options) {
-  std::vector<std::string> lines = chaos::DefaultPlan();
-  for (const auto& [name, address] : options.service->options.Dependencies()) {
-    for (const char* const fault : {"disconnect", "lose", "outage 5s"})
-      lines.push_back(absl::StrFormat("dependency %s %s", name, fault));
-  }
-  return lines;
-}
-
-absl::StatusOr<std::vector<chaos::PlanStep>> ForServicesOf(
-    const RunOptions& options, const std::vector<chaos::PlanStep>& plan) {
-  std::vector<std::string> services;
-  for (const chaos::ServiceProcess& one : options.service->options.Processes()) {
-    if (!one.name.empty()) services.push_back(one.name);
-  }
-  std::vector<std::string> dependencies;
-  for (const auto& [name, address] : options.service->options.Dependencies())
-    dependencies.push_back(name);
-  return chaos::ForServices(plan, services, dependencies);
-}
-
-absl::StatusOr<std::vector<chaos::PlanStep>> PlanOf(const RunOptions& options) {
-  std::vector<std::string> lines = options.steps.empty() ? DefaultPlanFor(options) : options.steps;
-  const std::string source = options.plan.empty() ? "--step" : Printable(options.plan);
-  if (!options.plan.empty()) {
-    Q_ASSIGN_OR_RETURN(lines, ReadLines(options.plan));
-  }
-  absl::StatusOr<std::vector<chaos::PlanStep>> plan = chaos::ParsePlan(WithPoison(options, lines));
-  if (plan.ok()) plan = ForServicesOf(options, *plan);
-  if (!plan.ok()) {
-    return absl::InvalidArgumentError(absl::StrFormat("%s, %s", source, plan.status().message()));
-  }
-  for (const chaos::PlanStep& step : *plan) {
-    if (step.kind == chaos::PlanStep::Kind::kEvent && !IsChaosEvent(step.what)) {
-      return absl::InvalidArgumentError(
-          absl::StrFormat("%s: `quorate chaos do` knows no %s", source, Printable(step.what)));
-    }
-  }
-  // A plan that waits has an order that matters.
-  const bool has_waits =
-      std::ranges::count(*plan, chaos::PlanStep::Kind::kWait, &chaos::PlanStep::kind) > 0;
-  if (options.certificate.seed != 0 && options.steps.empty() && !has_waits)
-    chaos::Shuffle(options.certificate.seed, &*plan);
-  return plan;
+// What has to hold before the plan is read.
+absl::Status CheckPlanOptions(const RunOptions& options) {
+  const std::array given = {!options.plan.empty(), !options.steps.empty(),
+                            !options.scenarios.empty(), !options.replay.source.empty()};
+  if (std::ranges::count(given, true) > 1)
+    return absl::InvalidArgumentError("use either --plan or --step, or --scenario, or --replay");
+  if (!options.certificate.command_config.empty() && options.certificate.bootstrap.empty() &&
+      options.replay.source.empty())
+    return absl::InvalidArgumentError("--command-config requires --bootstrap-server or --replay");
+  return absl::OkStatus();
 }
 
 absl::Status CheckRunOptions(const RunOptions& options) {
@@ -109,8 +69,6 @@ absl::Status CheckRunOptions(const RunOptions& options) {
     return absl::InvalidArgumentError(
         "--input, --topic, --setup and --accept need an application: give its command after --");
   }
-  if (!options.plan.empty() && !options.steps.empty())
-    return absl::InvalidArgumentError("use either --plan or --step");
   if (!(options.shrink_minutes >= 0 && options.shrink_minutes <= 24 * 60))
     return absl::InvalidArgumentError("--shrink-minutes: 0 to 1440 are expected");
   Q_RETURN_IF_ERROR(service.Check());
@@ -151,9 +109,12 @@ int ReportPlanOutcome(const RunOptions& options, const std::vector<chaos::PlanSt
 }
 
 // Returns the exit code if the run cannot begin.
-std::optional<int> PrepareInputs(const RunOptions& options) {
-  // Steps take about a minute beside the pauses between them.
-  const auto seconds = static_cast<int64_t>(options.minutes * 60) + 60;
+std::optional<int> PrepareInputs(const RunOptions& options,
+                                 const std::vector<chaos::PlanStep>& plan) {
+  // Steps take about a minute beside the pauses and the waits between them.
+  const auto waits = std::ranges::count(plan, chaos::PlanStep::Kind::kWait, &chaos::PlanStep::kind);
+  const auto seconds = static_cast<int64_t>(options.minutes * 60) + 60 +
+                       waits * (chaos::WorkTime::kLongestWait / std::chrono::seconds(1));
   const int64_t usual = Millis(1000 * seconds) / chaos::InputPace::kUsualPause;
   constexpr int64_t kMostBaselineInputs = 4000;
   chaos::ServiceUnderTest& service = *options.service;
@@ -174,7 +135,7 @@ int TestCluster(RunOptions options, const std::vector<chaos::PlanStep>& plan) {
   cluster.minutes = options.minutes;
   cluster.nodes = options.nodes;
   cluster.output = options.output;
-  if (!options.plan.empty() || !options.steps.empty()) cluster.plan = plan;
+  if (!options.has_default_plan()) cluster.plan = plan;
   if (!cluster.plan.empty() && options.has_minutes) {
     return ReportUsage("not started", absl::InvalidArgumentError(
                                           "without an application, a plan sets its own pace "
@@ -193,22 +154,27 @@ int TestCluster(RunOptions options, const std::vector<chaos::PlanStep>& plan) {
 }
 
 int RunUnderChaos(RunOptions options) {
-  const absl::StatusOr<std::vector<chaos::PlanStep>> plan = PlanOf(options);
-  if (!plan.ok()) return ReportError("no plan", plan.status());
+  absl::Status usable = CheckPlanOptions(options);
+  if (usable.ok() && !options.print_plan) usable = CheckRunOptions(options);
+  if (!usable.ok()) return ReportUsage("not started", usable);
+  const double minutes = options.minutes;
+  const absl::StatusOr<ChosenPlan> chosen = ChoosePlan(&options);
+  if (!chosen.ok()) return ReportError("no plan", chosen.status());
   if (options.print_plan) {
-    PrintLine(absl::StrJoin(WithPoison(options, DefaultPlanFor(options)), "\n"));
+    PrintLine(absl::StrJoin(chosen->lines, "\n"));
     return kExitDone;
   }
-  absl::Status usable = CheckRunOptions(options);
-  if (!usable.ok()) return ReportUsage("not started", usable);
-  if (!options.service->options.has_application() && !options.attach)
-    return TestCluster(std::move(options), *plan);
+  const std::vector<chaos::PlanStep>& plan = chosen->steps;
+  if (!options.service->options.has_application() && !options.attach) {
+    options.minutes = minutes;  // Its random faults have no scenarios to make room for.
+    return TestCluster(std::move(options), plan);
+  }
   usable = options.report.Check();
   if (!usable.ok()) return ReportError("not started", usable);
   options.report.subject =
       options.attach ? "Clients" : SubjectOf(options.config, options.service->options);
-  if (const std::optional<int> code = PrepareInputs(options)) return *code;
-  absl::StatusOr<PlanOutcome> done = RunPlan(options, *plan);
+  if (const std::optional<int> code = PrepareInputs(options, plan)) return *code;
+  absl::StatusOr<PlanOutcome> done = RunPlan(options, plan);
   if (!done.ok() || done->verdict.empty())
     IgnoreError(options.report.Check(), "this only replaces the growing page");
   if (absl::IsCancelled(done.status())) {
@@ -221,7 +187,7 @@ int RunUnderChaos(RunOptions options) {
     run.mismatch = done->mismatch;
     return ReportMismatch(run);
   }
-  if (done->not_judged.empty()) return ReportPlanOutcome(options, *plan, *std::move(done));
+  if (done->not_judged.empty()) return ReportPlanOutcome(options, plan, *std::move(done));
   ReportError("not judged", absl::FailedPreconditionError(done->not_judged));
   return kExitPartly;
 }
@@ -236,14 +202,20 @@ void RegisterChaosRun(Command chaos) {
   run.AddFlag("--attach", &options->attach,
               "Print an address and check the clients that connect to it, instead of starting an "
               "application");
-  run.Add("--minutes", &options->minutes, "How long to inject failures").ShowDefault();
+  run.Add("--minutes", &options->minutes,
+          "How long to inject failures; leaves out the scenarios of the default plan that do not "
+          "fit (default: 2, plus the scenarios)");
   run.Add("--nodes", &options->nodes, "Number of nodes in the cluster").Between(1, 9).ShowDefault();
   run.Add("--plan", &options->plan, "Failure plan file, in the format of --print-plan");
   run.Add("--step", &options->steps, "One line of a plan, in place of --plan; can be repeated");
+  run.Add("--scenario", &options->scenarios,
+          "A plan with the timing of production, which can be repeated: " +
+              absl::StrJoin(chaos::kScenarios, ", ", absl::StreamFormatter()));
+  AddReplayOptions(run, &options->replay);
   run.Add("--shrink-minutes", &options->shrink_minutes,
-          "Time to search for the fewest failures that show the first finding; 0: no search")
-      .ShowDefault();
-  run.AddFlag("--print-plan", &options->print_plan, "Print the default plan");
+          "Time to search for the fewest failures that show the first finding; 0: no search "
+          "(default: 2, and more for long faults)");
+  run.AddFlag("--print-plan", &options->print_plan, "Print the plan, and do not run it");
   AddCertificateOptions(run, &options->certificate);
   AddServiceOptions(run, &options->service->options, &options->config);
   AddReportOptions(run, &options->report);
@@ -254,6 +226,8 @@ void RegisterChaosRun(Command chaos) {
             ? absl::OkStatus()
             : ApplyChaosConfig(options->config, run, "run", &options->service->options);
     options->has_minutes = run.Get("--minutes").given();
+    options->has_shrink_minutes = run.Get("--shrink-minutes").given();
+    options->has_nodes = run.Get("--nodes").given();
     return applied.ok() ? RunUnderChaos(*options) : ReportUsage("not started", applied);
   });
   run.Footer(
@@ -266,6 +240,9 @@ void RegisterChaosRun(Command chaos) {
       "Examples:\n"
       "  quorate chaos run -- ./my-application --kafka {bootstrap}\n"
       "  quorate chaos run --input orders --results invoices --report chaos.html -- ./billing\n"
+      "  quorate chaos run --scenario rolling-restart --input orders --results invoices -- "
+      "./billing\n"
+      "  quorate chaos run --replay /var/lib/kafka --from -2h --print-plan\n"
       "  quorate chaos run --minutes 10\n"
       "  quorate chaos run --quickstart --minutes 0.5");
 }

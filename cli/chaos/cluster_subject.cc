@@ -60,7 +60,7 @@ absl::StatusOr<ClusterSubject> ClusterSubject::StartOwn(const CertificateOptions
   KeepOptions keep;
   keep.binary = OwnBinary();
   keep.nodes = options.nodes;
-  keep.start_proxy = StartChaosProxy;
+  keep.start_proxy = StartChaosProxyOfPlan;
   keep.secure = options.secure;
   keep.owner = getpid();
   Q_ASSIGN_OR_RETURN(const KeptCluster cluster, StartKeptCluster(keep));

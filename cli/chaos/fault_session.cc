@@ -197,7 +197,7 @@ absl::Status FaultSession::InjectPlan(Failures& failures) {
     const bool is_wait = step.kind == Kind::kWait;
     if (is_wait) {
       Q_RETURN_IF_ERROR(Pause(absl::ToChronoMicroseconds(step.time)));
-    } else if (previous != nullptr && previous->kind != Kind::kWait) {
+    } else if (previous != nullptr && previous->kind != Kind::kWait && !step.continues) {
       Q_RETURN_IF_ERROR(Pause(kStepPause));
     }
     previous = &step;
@@ -206,7 +206,7 @@ absl::Status FaultSession::InjectPlan(Failures& failures) {
     const absl::Status done = Inject(kind);
     if (HasProgramFailed()) return absl::OkStatus();
     if (done.ok()) {
-      end = std::max(end, clock_.Now() + step.timing.duration);
+      end = std::max(end, clock_.Now() + step.timing.span());
     } else {
       (IsNotApplicable(done) ? not_checked_ : undecided_)
           .push_back(absl::StrFormat("'%s', which did not happen: %s", step.line, done.message()));

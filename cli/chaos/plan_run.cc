@@ -125,12 +125,13 @@ class PlanRunner {
       Q_ASSIGN_OR_RETURN(std::string mismatch, results.WarmUp(pace_.TakeBurst(kFewInputs)));
       if (!mismatch.empty()) return PlanOutcome{"", "", {}, std::move(mismatch)};
     }
-    const MonoTime begin = clock_.Now();
+    const MonoTime begin = series_.WorkNow();
     pace_.TakeDue(begin, 0, Micros(0));
     const auto time = Micros(static_cast<int64_t>(options_.minutes * 60e6));
     const Micros calm = deadline_ ? Millis(2000) : ChaosSeries::kCalm;
     Q_ASSIGN_OR_RETURN(const bool done, series_.Run(plan, time, calm));
-    const std::string shortfall = pace_.Shortfall(clock_.Now() - begin - calm);
+    const std::string shortfall = pace_.Shortfall(series_.WorkNow() - begin - calm);
+    if (work_ != nullptr && series_.has_failed_call()) work_->NoteFailedCall();
     // A user who has attached clients may have seen enough.
     if (!done && !options_.attach) return absl::CancelledError("interrupted");
     if (!done) work_ = nullptr;
@@ -175,7 +176,7 @@ class PlanRunner {
         work_->inputs() >= kProbeAfterInputs && !std::exchange(has_probed_, true))
       Q_RETURN_IF_ERROR(work_->Missing().status());
     Q_RETURN_IF_ERROR(work_->Poll());
-    const int64_t due = pace_.TakeDue(clock_.Now(), work_->unsent(), series_.Remaining());
+    const int64_t due = pace_.TakeDue(series_.WorkNow(), work_->unsent(), series_.WorkRemaining());
     if (service_.produces_inputs()) return work_->Send(due);
     // Calls must not pile up while the service is down.
     return work_->Send(work_->unaccepted() == 0 ? std::min<int64_t>(due, 1) : 0);
@@ -209,7 +210,7 @@ class PlanRunner {
           "its inputs";
       return outcome;
     }
-    outcome.verdict = chaos::WithPlanCoverage(verdict, steps, shortfall);
+    outcome.verdict = chaos::WithPlanCoverage(verdict, steps, shortfall, options_.left_out);
     for (const MonoTime at : series_.step_times())
       outcome.steps_ago_ms.push_back((clock_.Now() - at) / Millis(1));
     if (!deadline_) SayRefusals(control_);
@@ -238,7 +239,7 @@ absl::StatusOr<PlanOutcome> RunPlan(const RunOptions& options,
   KeepOptions keep;
   keep.binary = OwnBinary();
   keep.nodes = options.nodes;
-  keep.start_proxy = StartChaosProxy;
+  keep.start_proxy = StartChaosProxyOfPlan;
   keep.secure = options.certificate.secure;
   keep.chaos_seed = options.certificate.seed;
   keep.schema_registry = options.service->options.has_registry();

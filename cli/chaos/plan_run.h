@@ -18,6 +18,7 @@
 #include "chaos/service/expectation.h"
 #include "cli/chaos/chaos_certificate.h"
 #include "cli/chaos/chaos_verdict.h"
+#include "cli/chaos/replayed_plan.h"
 
 namespace quorate {
 
@@ -30,13 +31,22 @@ struct RunOptions {
   double minutes = 2;
   bool has_minutes = false;  // by the user
   double shrink_minutes = 2;
+  bool has_shrink_minutes = false;
   int nodes = 3;
+  bool has_nodes = false;
   CertificateOptions certificate;
   std::string plan;
-  std::vector<std::string> steps;  // in place of `plan`
+  std::vector<std::string> steps;      // in place of `plan`
+  std::vector<std::string> scenarios;  // likewise
+  ReplayOptions replay;                // likewise
+  std::vector<std::string> left_out;   // of the plan, with the reason
   bool print_plan = false;
   ReportOptions report;
   std::string output = "table";
+
+  bool has_default_plan() const {
+    return plan.empty() && steps.empty() && scenarios.empty() && replay.source.empty();
+  }
 };
 
 // What a run has found.

@@ -1,6 +1,7 @@
 #include "cli/chaos/reproduction.h"
 
 #include <algorithm>
+#include <chrono>
 #include <cmath>
 #include <nlohmann/json.hpp>
 #include <optional>
@@ -9,6 +10,7 @@
 #include "base/json_parse.h"
 #include "base/posix/posix_clock.h"
 #include "base/printable.h"
+#include "chaos/plan_units.h"
 #include "chaos/shrink.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/terminal.h"
@@ -46,44 +48,68 @@ bool HasSameFinding(const std::string& verdict, const json& finding) {
   });
 }
 
+// The position of the unit during or after which the finding began.
+size_t SuspectOf(const json& finding, const std::vector<chaos::PlanStep>& plan,
+                 const PlanOutcome& outcome) {
+  constexpr int64_t kLeadMs = 1000;  // the last commit before a failure belongs to it
+  size_t begun = 0;
+  for (size_t i = 0; i < outcome.steps_ago_ms.size(); ++i) {
+    const bool has_begun =
+        outcome.steps_ago_ms[i] + kLeadMs >= finding.value("before_ms", int64_t{0});
+    if (has_begun && !plan[i].continues) ++begun;
+  }
+  return std::max<size_t>(begun, 1) - 1;
+}
+
+// By default there is time to run the long faults a few times, and to wait for a stall after each.
+Micros ShrinkTime(const RunOptions& options, const std::vector<chaos::PlanStep>& plan,
+                  const chaos::PlanUnit& suspect) {
+  constexpr Micros kStallWait = std::chrono::seconds(90);
+  constexpr int kRuns = 3;
+  const auto time = Micros(static_cast<int64_t>(options.shrink_minutes * 60e6));
+  if (options.has_shrink_minutes || suspect.front().scenario.empty()) return time;
+  return time +
+         kRuns * (chaos::OwnTimeOf(options.has_default_plan() ? suspect : plan) + kStallWait);
+}
+
 }  // namespace
 
 Reproduction FindReproduction(const RunOptions& options, const std::vector<chaos::PlanStep>& plan,
                               const PlanOutcome& outcome) {
-  constexpr int64_t kLeadMs = 1000;  // the last commit before a failure belongs to it
   const json findings = ParseOwnJson(outcome.verdict)["findings"];
   const json& finding =
       *std::ranges::find_if(findings, [](const json& one) { return !one.contains("accepted"); });
-  const auto begun = std::ranges::count_if(outcome.steps_ago_ms, [&finding](int64_t ago) {
-    return ago + kLeadMs >= finding.value("before_ms", int64_t{0});
-  });
-  const MonoTime deadline =
-      PosixClock().Now() + Micros(static_cast<int64_t>(options.shrink_minutes * 60e6));
+  const std::vector<chaos::PlanUnit> units = chaos::UnitsOf(plan);
+  const size_t suspect = SuspectOf(finding, plan, outcome);
+  const MonoTime deadline = PosixClock().Now() + ShrinkTime(options, plan, units[suspect]);
+  const auto steps_of = [&units](const std::vector<size_t>& kept) {
+    std::vector<chaos::PlanStep> steps;
+    for (const size_t unit : kept)
+      steps.insert(steps.end(), units[unit].begin(), units[unit].end());
+    return steps;
+  };
   std::string ended;
-  const auto shows = [&](const std::vector<size_t>& steps) -> std::optional<bool> {
-    std::vector<chaos::PlanStep> fewer;
-    fewer.reserve(steps.size());
-    for (const size_t step : steps) fewer.push_back(plan[step]);
+  const auto shows = [&](const std::vector<size_t>& kept) -> std::optional<bool> {
     SayOnStderr(
         absl::StrFormat("Shrinking the plan: a run with %d of its %d faults (Ctrl-C ends this)",
-                        steps.size(), plan.size()));
-    const auto again = RunPlan(WithFewerSteps(options, steps.size(), plan.size()), fewer, deadline);
+                        kept.size(), units.size()));
+    const auto again =
+        RunPlan(WithFewerSteps(options, kept.size(), units.size()), steps_of(kept), deadline);
     ended = again.ok() ? again->not_judged : std::string(again.status().message());
     return ended.empty() ? std::optional(HasSameFinding(again->verdict, finding)) : std::nullopt;
   };
-  const chaos::ShrunkPlan shrunk =
-      chaos::ShrinkPlan(plan.size(), std::max<size_t>(begun, 1) - 1, shows);
+  const chaos::ShrunkPlan shrunk = chaos::ShrinkPlan(units.size(), suspect, shows);
   Reproduction found;
-  for (const size_t step : shrunk.steps) found.steps.push_back(plan[step].line);
+  found.steps = chaos::LinesOf(steps_of(shrunk.steps));
   found.is_minimal = shrunk.is_minimal;
   found.summary = found.steps.empty()
                       ? "The first finding also occurs without any fault"
                       : absl::StrFormat("The first finding is reproduced by %d of %s",
-                                        found.steps.size(), Counted(std::ssize(plan), "fault"));
+                                        shrunk.steps.size(), Counted(std::ssize(units), "fault"));
   if (!ended.empty()) found.summary += " (fewer may suffice: " + ended + ")";
   if (!found.steps.empty())
     found.command =
-        RunCommandFor(WithFewerSteps(options, found.steps.size(), plan.size()), found.steps);
+        RunCommandFor(WithFewerSteps(options, shrunk.steps.size(), units.size()), found.steps);
   return found;
 }
 

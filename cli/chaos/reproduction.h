@@ -21,7 +21,8 @@ struct Reproduction {
   std::string command;  // for a shell
 };
 
-// For the first finding that is not accepted. BLOCKS for about `options.shrink_minutes` at most.
+// For the first finding that is not accepted. BLOCKS for about `options.shrink_minutes` at most,
+// and by default longer for a finding in a scenario.
 // REQUIRES: `outcome` is that of `plan`, and has such a finding.
 Reproduction FindReproduction(const RunOptions& options, const std::vector<chaos::PlanStep>& plan,
                               const PlanOutcome& outcome);

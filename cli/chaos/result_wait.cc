@@ -43,10 +43,15 @@ absl::StatusOr<std::string> ResultWait::WarmUp(int64_t inputs) {
 absl::Status ResultWait::AwaitAll() {
   // Longer than the usual session timeout (45 s) and transaction timeout (60 s, with the calm).
   constexpr Micros kStallTimeout = std::chrono::seconds(60);
+  // Without either, it only has to exceed a request timeout of 30 s.
+  constexpr Micros kWriterStallTimeout = std::chrono::seconds(35);
   constexpr Micros kLossTimeout = std::chrono::seconds(5);
   QCHECK(work_ != nullptr);
   Q_RETURN_IF_ERROR(work_->FeedMore(0));
-  return Await(kStallTimeout, kLossTimeout).status();
+  Q_ASSIGN_OR_RETURN(const auto groups, control_.Texts("/v1/clients", "groups"));
+  Q_ASSIGN_OR_RETURN(const auto ids, control_.Texts("/v1/clients", "transactional_ids"));
+  const bool only_writes = !service_.produces_inputs() && groups.empty() && ids.empty();
+  return Await(only_writes ? kWriterStallTimeout : kStallTimeout, kLossTimeout).status();
 }
 
 absl::StatusOr<bool> ResultWait::Await(Micros stall_timeout, Micros loss_timeout) {

@@ -45,6 +45,7 @@ absl::Status TrySession::Prepare(KeptCluster cluster, const std::string& folder)
   options.login = brokers;
   options.proxy.brokers = {ParseEndpoint(cluster.bootstrap).value()};
   options.proxy.director = &director_;
+  options.is_watching = false;
   options.nodes = {{NodeId(1), options.proxy.brokers[0]}};
   Q_ASSIGN_OR_RETURN(proxy_, ChaosHost::Start(options));
   control_.url = proxy_->url();
@@ -52,9 +53,13 @@ absl::Status TrySession::Prepare(KeptCluster cluster, const std::string& folder)
   const std::vector<chaos::ServiceProcess> processes = options_.Processes();
   if (processes.size() > 1) Q_RETURN_IF_ERROR(control_.Ask("POST", "/v1/services").status());
   Q_ASSIGN_OR_RETURN(workspace_, Workspace::Open(options_, folder, &director_));
-  // The test's own requests bypass the proxy.
+  KeptCluster proxied = cluster;
+  proxied.bootstrap = proxy_->bootstrap();
+  // It may write the address into a file of the service. Its own requests get no faults.
   if (!options_.setup.empty())
-    Q_RETURN_IF_ERROR(RunChaosSetup(workspace_->ForCommand(options_.setup), cluster));
+    Q_RETURN_IF_ERROR(RunChaosSetup(workspace_->ForCommand(options_.setup), proxied));
+  proxy_->Watch();
+  // The test's own requests bypass the proxy.
   Q_RETURN_IF_ERROR(CreateServiceTopics(options_, brokers));
   if (options_.has_inputs()) {
     const auto on_accepted = [this](int64_t number) {

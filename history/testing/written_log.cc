@@ -24,8 +24,9 @@ WrittenLog::WrittenLog(FileSystem* files, std::string directory)
   QCHECK(files_->CreateDirectories(directory_).ok());
 }
 
-void WrittenLog::Add(std::vector<std::string> records, WallMillis time, const Cause& cause) {
-  batches_.push_back({std::move(records), time, EncodeCause(cause)});
+void WrittenLog::Add(std::vector<std::string> records, WallMillis time, const Cause& cause,
+                     Term term) {
+  batches_.push_back({std::move(records), time, EncodeCause(cause), term});
 }
 
 void WrittenLog::Write(size_t first) const {
@@ -34,8 +35,8 @@ void WrittenLog::Write(size_t first) const {
   int64_t begin = 0;
   for (size_t i = 0; i < batches_.size(); ++i) {
     const Batch& one = batches_[i];
-    std::string batch = EncodeMetadataBatch(one.records, one.cause, Term(1), one.time);
-    PatchBatchHeader(batch.data(), Offset(index), LeaderEpoch(1));
+    std::string batch = EncodeMetadataBatch(one.records, one.cause, one.term, one.time);
+    PatchBatchHeader(batch.data(), Offset(index), LeaderEpoch(one.term.value()));
     if (i == first) begin = index;
     if (i >= first) bytes += batch;
     index += static_cast<int64_t>(one.records.size());

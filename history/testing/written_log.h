@@ -23,8 +23,9 @@ class WrittenLog {
   // `directory` is made in `files`, which outlives this.
   WrittenLog(FileSystem* files, std::string directory);
 
-  // One decision, of term 1.
-  void Add(std::vector<std::string> records, WallMillis time, const Cause& cause = {});
+  // One decision. Snapshots are always of term 1.
+  void Add(std::vector<std::string> records, WallMillis time, const Cause& cause = {},
+           Term term = Term(1));
 
   // The batches from number `first` on become the log's one segment.
   void Write(size_t first = 0) const;
@@ -37,6 +38,7 @@ class WrittenLog {
     std::vector<std::string> records;
     WallMillis time;
     std::string cause;
+    Term term;
   };
   FileSystem* const files_;
   const std::string directory_;
