@@ -12,6 +12,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
+#include "chaos/loss_causes.h"
 #include "chaos/record_hash.h"
 #include "chaos/results/hops.h"
 
@@ -22,10 +23,6 @@ using Kind = Finding::Kind;
 
 // A member hears with its next heartbeat that it has lost a partition.
 constexpr Micros kHeardOfIt = std::chrono::seconds(5);
-// So long after its commit a program may still work on an input.
-constexpr Micros kAtWork = std::chrono::seconds(15);
-// Shorter than any delivery timeout in use.
-constexpr Micros kLongFault = std::chrono::seconds(3);
 
 // What is known of one input's records in the topic of results.
 struct Writes {
@@ -270,19 +267,11 @@ class WorkJudge {
     return std::nullopt;
   }
 
-  // For a result that the proxy never saw: the longest fault between the results of its neighbours.
+  // For a result that the proxy never saw: what happened between the results of its neighbours.
   std::string CauseOfUnsent(const WorkItem& item) const {
     const MonoTime begin = TimeOfNeighbour(item, -1).value_or(MonoTime());
     const MonoTime end = TimeOfNeighbour(item, +1).value_or(MonoTime::Max());
-    const Failure* longest = nullptr;
-    bool was_killed = false;
-    for (const Failure& one : evidence_.failures) {
-      if (one.until < begin || one.at > end) continue;
-      was_killed |= one.what == kProgramKilled;
-      if (longest == nullptr || one.until - one.at > longest->until - longest->at) longest = &one;
-    }
-    if (was_killed) return kProgramKilled;
-    return longest != nullptr && longest->until - longest->at >= kLongFault ? longest->what : "";
+    return CauseBetween(evidence_, begin, end);
   }
 
   static std::string ExampleOf(const WorkItem& item) {
@@ -376,13 +365,13 @@ class WorkJudge {
     if (group_->is_share) return Remedy::kAcknowledgeLater;
     if (WasResetToEnd(item)) return RemedyForReset(evidence_, group_name_, item.input);
     if (work_.is_external()) return Remedy::kStoreFirst;
-    if (work_.had_failed_call && sent == nullptr && !WasKilledAfter(committed) &&
-        !WasGivenUpInOutage(committed)) {
+    if (work_.had_failed_call && sent == nullptr && !WasKilledAfter(evidence_, committed) &&
+        !WasGivenUpInOutage(evidence_, committed)) {
       return Remedy::kRetryCall;
     }
     if (unanswered_) return Remedy::kAllReplicas;
     if (group_->in_transactions) return Remedy::kRewind;
-    if (WasGivenUpInOutage(committed)) return Remedy::kCheckDelivery;
+    if (WasGivenUpInOutage(evidence_, committed)) return Remedy::kCheckDelivery;
     const Sending* const last = sent != nullptr ? &sent->sendings.back() : nullptr;
     if (last != nullptr)
       return last->rejected && last->ended <= committed ? Remedy::kCheckDelivery
@@ -390,23 +379,6 @@ class WorkJudge {
     // Without keys, any result that stayed rejected may be this input's.
     return !work_.by_key && first_rejection_ <= committed ? Remedy::kCheckDelivery
                                                           : Remedy::kCommitLater;
-  }
-
-  // The commit came well after a long fault had begun, and no kill can have cost the result. So the
-  // application has waited for the delivery, and the library has given up.
-  bool WasGivenUpInOutage(MonoTime committed) const {
-    const auto is_outage = [committed](const Failure& one) {
-      return one.until - one.at >= kLongFault && one.at + kLongFault <= committed &&
-             committed - one.until <= kAtWork;
-    };
-    return std::ranges::any_of(evidence_.failures, is_outage) && !WasKilledAfter(committed);
-  }
-
-  // While it may still have been at work on what it had committed.
-  bool WasKilledAfter(MonoTime committed) const {
-    return std::ranges::any_of(evidence_.failures, [committed](const Failure& one) {
-      return one.what == kProgramKilled && one.until >= committed && one.at - committed <= kAtWork;
-    });
   }
 
   // In a transaction only its end promises anything.
@@ -419,8 +391,8 @@ class WorkJudge {
   // result's own writing, or the end of the program that still worked on it.
   std::string CauseOf(const Commit& done, const SentRecord* result) const {
     if (result != nullptr) return FailureBeside(evidence_, result->sendings.back().at);
-    if (WasKilledAfter(done.at)) return kProgramKilled;
-    const bool follows_fault = WasGivenUpInOutage(done.at) || work_.had_failed_call;
+    if (WasKilledAfter(evidence_, done.at)) return kProgramKilled;
+    const bool follows_fault = WasGivenUpInOutage(evidence_, done.at) || work_.had_failed_call;
     return follows_fault ? FailureBeside(evidence_, done.at) : "";
   }
 

@@ -1,0 +1,43 @@
+#include "chaos/loss_causes.h"
+
+#include <algorithm>
+#include <chrono>
+
+namespace quorate::chaos {
+namespace {
+
+// So long after its commit a program may still work on an input.
+constexpr Micros kAtWork = std::chrono::seconds(15);
+// Shorter than any delivery timeout in use.
+constexpr Micros kLongFault = std::chrono::seconds(3);
+
+}  // namespace
+
+bool WasKilledAfter(const Evidence& evidence, MonoTime committed) {
+  return std::ranges::any_of(evidence.failures, [committed](const Failure& one) {
+    return one.what == kProgramKilled && one.until >= committed && one.at - committed <= kAtWork;
+  });
+}
+
+bool WasGivenUpInOutage(const Evidence& evidence, MonoTime committed) {
+  const auto is_outage = [committed](const Failure& one) {
+    return one.until - one.at >= kLongFault && one.at + kLongFault <= committed &&
+           committed - one.until <= kAtWork;
+  };
+  return std::ranges::any_of(evidence.failures, is_outage) && !WasKilledAfter(evidence, committed);
+}
+
+std::string CauseBetween(const Evidence& evidence, MonoTime begin, MonoTime end) {
+  std::string cause;
+  Micros longest = kLongFault;
+  for (const Failure& one : evidence.failures) {
+    if (one.until < begin || one.at > end) continue;
+    if (one.what == kProgramKilled) return one.what;
+    if (one.until - one.at < longest) continue;
+    longest = one.until - one.at;
+    cause = one.what;
+  }
+  return cause;
+}
+
+}  // namespace quorate::chaos
