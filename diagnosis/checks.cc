@@ -4,6 +4,7 @@
 #include "admin/configs.h"
 #include "admin/nodes.h"
 #include "admin/suggestion.h"
+#include "admin/topics.h"
 #include "admin/transactions.h"
 #include "diagnosis/acl_findings.h"
 #include "diagnosis/certificate_findings.h"
@@ -93,6 +94,24 @@ void CheckMachines(BrokerClients& clients, CheckResults* out) {
   }
 }
 
+// For a topic that does not exist yet. Returns whether the brokers' settings could be read.
+bool CheckFirstUse(BrokerClients& clients, const FirstUse& use, size_t brokers,
+                   WhyFindings* findings, Gaps* gaps) {
+  const std::string key(use.replicas_key);
+  absl::StatusOr<BrokerSettings> settings = SettingsOfBrokers(clients, {key}).Take(gaps);
+  if (!settings.ok()) {
+    gaps->push_back("whether groups and transactions can begin: " +
+                    std::string(settings.status().message()));
+    return false;
+  }
+  int64_t wanted = 0;  // the highest value, as a client may come to any broker
+  for (const auto& [id, text] : (*settings)[key])
+    wanted = std::max(wanted, ParseInteger(text).value_or(0));
+  if (auto finding = CannotBegin(use, static_cast<int32_t>(wanted), static_cast<int32_t>(brokers)))
+    findings->push_back(*std::move(finding));
+  return true;
+}
+
 std::vector<RememberedEvent> AskGroupEvents(BrokerClients& clients, const std::string& group,
                                             bool of_deliveries, Gaps* gaps) {
   pb::NodeQuestion question;
@@ -163,19 +182,29 @@ WhyFindings WhyCannotBegin(BrokerClients& clients, const MetadataImage& image,
   WhyFindings findings;
   for (const FirstUse& use : kFirstUses) {
     if (!use.is_common || image.FindTopicByName(use.topic) != nullptr) continue;
-    const std::string key(use.replicas_key);
-    absl::StatusOr<BrokerSettings> settings = SettingsOfBrokers(clients, {key}).Take(missing);
-    if (!settings.ok()) {
-      missing->push_back("whether groups and transactions can begin: " +
-                         std::string(settings.status().message()));
-      break;
-    }
-    int64_t wanted = 0;  // the highest value, as a client may come to any broker
-    for (const auto& [id, text] : (*settings)[key])
-      wanted = std::max(wanted, ParseInteger(text).value_or(0));
-    const auto brokers = static_cast<int32_t>(image.brokers().size());  // also those that are down
-    if (auto finding = CannotBegin(use, static_cast<int32_t>(wanted), brokers))
-      findings.push_back(*std::move(finding));
+    // Also those that are down count.
+    if (!CheckFirstUse(clients, use, image.brokers().size(), &findings, missing)) break;
+  }
+  return findings;
+}
+
+WhyFindings WhyShareGroupsCannotBegin(BrokerClients& clients, Gaps* gaps) {
+  WhyFindings findings;
+  const absl::Status known = MetadataOfTopic(clients, std::string(kShareStateTopic)).status();
+  if (kafka::CarriedError(known) == kafka::KafkaError::kUnknownTopicOrPartition)
+    CheckFirstUse(clients, *FirstUseOf(kShareStateTopic), clients.brokers().size(), &findings,
+                  gaps);
+  return findings;
+}
+
+WhyFindings UnreachableAddresses(BrokerClients& clients) {
+  WhyFindings findings;
+  for (const auto& [id, address] : clients.brokers()) {
+    const absl::Status reached = SupportedApis(clients.At(id)).status();
+    if (reached.ok()) continue;
+    findings.push_back({Problem::kAddressUnreachable,
+                        {.brokers = {id}},
+                        {{"address", address}, {"error", std::string(reached.message())}}});
   }
   return findings;
 }
@@ -198,6 +227,15 @@ CheckResults CheckNodes(BrokerClients& all, const MetadataImage& image, bool has
   CheckResults out;
   out.causes = HealthFindings(health, image);
   CheckMachines(clients, &out);
+  // Without a controller, the metadata still lists the brokers that are down.
+  if (has_controller && !out.missing.empty()) {
+    const std::set<int32_t> stalled = StalledBrokers(health);
+    for (WhyFinding& one : UnreachableAddresses(clients)) {
+      const int32_t id = *one.scope.brokers.begin();
+      if (!stalled.contains(id) && image.IsUnfenced(NodeId(id)))
+        out.causes.push_back(std::move(one));
+    }
+  }
   AddFindings(DifferentTokenKeys(clients), &out.findings);
   if (has_controller) {
     AddFindings(WhyHangingTransactions(clients, image, "", &out.missing), &out.findings);

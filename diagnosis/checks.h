@@ -61,6 +61,9 @@ CheckResults CheckGroups(BrokerClients& clients,
 WhyFindings AllFindings(const WhyFindings& metadata, const CheckResults& nodes,
                         const CheckResults& groups);
 
+// The brokers that do not respond where clients are sent, as seen from this machine.
+WhyFindings UnreachableAddresses(BrokerClients& clients);
+
 // What `quorate doctor` reports: problems that the next failure or the next client will meet.
 // BLOCKS while it reads `past`.
 CheckResults CheckRisks(BrokerClients& clients, const absl::StatusOr<MetadataPast*>& past);
@@ -106,6 +109,9 @@ WhyFindings WhyHangingTransactions(BrokerClients& clients, const MetadataImage& 
 // Consumer groups and transactions that cannot start, because the cluster has too few brokers.
 WhyFindings WhyCannotBegin(BrokerClients& clients, const MetadataImage& image,
                            std::vector<std::string>* missing);
+
+// The same for share groups, which few clusters have. Call it if one has members.
+WhyFindings WhyShareGroupsCannotBegin(BrokerClients& clients, Gaps* gaps);
 
 // What the brokers' journals have about one group, or all (""), and about clients and disks within
 // the last `span`; in order of time.

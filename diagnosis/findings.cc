@@ -219,6 +219,11 @@ WhyFinding FindingOf(const std::vector<const PartitionTrouble*>& alike, const Ab
       finding.Explain(Because::kRecorded, {{"cause", one->since.because}});
     }
   }
+  const auto has_its_leader = [&first](const PartitionTrouble* one) {
+    return one->state.leader == first.state.leader;
+  };
+  if (!absent.behind.empty() && !first.health.offline && std::ranges::all_of(alike, has_its_leader))
+    finding.evidence["leader"] = first.state.leader.value();
   finding.remedies = RemediesFor(first, absent, all.image);
   finding.remedies.back().facts["has_more_topics"] = alike.back()->topic != first.topic;
   return finding;

@@ -145,6 +145,8 @@ GroupPace KnownPaceOf(const WatchedGroup& group) {
 void AddDeliveries(BrokerClients& clients, const std::vector<GroupView>& groups,
                    WhyFindings* findings, Gaps* gaps) {
   if (groups.empty()) return;
+  if (std::ranges::any_of(groups, [](const GroupView& one) { return !one.members.empty(); }))
+    AddFindings(WhyShareGroupsCannotBegin(clients, gaps), findings);
   std::vector<pb::NodeEvent> events;
   for (RememberedEvent& one : DeliveryEvents(clients, groups.size() == 1 ? groups[0].id : "", gaps))
     events.push_back(std::move(one.event));
@@ -379,7 +381,8 @@ absl::StatusOr<WhyFindings> WhyGroup(BrokerClients& clients, const std::string& 
                                        Counted(std::ssize(found->members), "member"),
                                        LagSummary(*found)));
     }
-  } else if (!found->members.empty() || MayBeInVain(clients.clock(), group, events)) {
+  } else if (!found->members.empty() || MayBeInVain(clients.clock(), group, events) ||
+             (Unread(*found, events).since == 0 && WaitingIn(*found) > 0)) {
     Watch(clients, &watched);
     std::vector<std::string> said_already;
     events = ReadEvents(clients, group, &said_already);
@@ -399,7 +402,11 @@ absl::StatusOr<WhyFindings> WhyGroup(BrokerClients& clients, const std::string& 
                                        SpanText(clients.clock().WallNow() - unread.since),
                                        BecauseText(unread)));
     }
-    if (WaitingIn(now) > 0 && !in_vain) findings.push_back(std::move(unread));
+    // Flink and Spark assign partitions themselves, and only commit under the group's ID.
+    const bool commits = unread.since == 0 && PaceOf(watched[0]) == GroupPace::kGetsOn;
+    if (commits)
+      words->emplace_back("its offsets advance: its consumers assign their own partitions");
+    if (WaitingIn(now) > 0 && !in_vain && !commits) findings.push_back(std::move(unread));
     if (now.positions.empty() && !in_vain && now.kind == GroupView::Kind::kConsumers)
       AddGoneInVain(clients.clock(), now, events, &findings);
   }

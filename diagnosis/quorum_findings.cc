@@ -57,6 +57,18 @@ void AddForkedNodes(const std::set<NodeId>& forked, WhyFindings* findings) {
   findings->insert(findings->begin(), std::move(fork));
 }
 
+std::optional<WhyFinding> VotersNotConfigured(const std::vector<QuorumView>& views, size_t voters) {
+  std::set<int32_t> nodes;
+  for (const QuorumView& view : views) {
+    if (view.role != "observer" || view.dynamic_voters != false || view.log_end == 0)
+      return std::nullopt;
+    nodes.insert(view.node_id);
+  }
+  // One with a new disk observes too, until the others admit it.
+  if (2 * nodes.size() <= voters) return std::nullopt;
+  return WhyFinding(Problem::kVotersNotConfigured, {.brokers = nodes});
+}
+
 std::optional<WhyFinding> ControllersWithoutVotes(const std::vector<QuorumView>& views,
                                                   size_t voters) {
   std::set<int32_t> nodes;

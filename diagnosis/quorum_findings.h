@@ -27,4 +27,7 @@ void AddForkedNodes(const std::set<NodeId>& forked, WhyFindings* findings);
 std::optional<WhyFinding> ControllersWithoutVotes(const std::vector<QuorumView>& views,
                                                   size_t voters);
 
+// If most controllers of a static quorum have their logs, and yet all that respond only observe.
+std::optional<WhyFinding> VotersNotConfigured(const std::vector<QuorumView>& views, size_t voters);
+
 }  // namespace quorate

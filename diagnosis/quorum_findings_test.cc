@@ -70,5 +70,19 @@ TEST(QuorumFindings, EmptyControllersBesideAnIntactOneCannotVote) {
       BecauseText(*ControllersWithoutVotes({intact, empty, empty}, 3)).starts_with("too few"));
 }
 
+TEST(QuorumFindingsTest, AStaticQuorumOfObserversLacksItsVoters) {
+  std::vector<QuorumView> views(3);
+  for (int32_t id = 0; QuorumView & view : views) {
+    view.node_id = ++id;
+    view.role = "observer";
+    view.dynamic_voters = false;
+    view.log_end = 10;
+  }
+  EXPECT_TRUE(VotersNotConfigured(views, 3));
+  EXPECT_FALSE(VotersNotConfigured({views[0]}, 3));
+  views[1].role = "candidate";
+  EXPECT_FALSE(VotersNotConfigured(views, 3));
+}
+
 }  // namespace
 }  // namespace quorate

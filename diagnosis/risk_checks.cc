@@ -55,17 +55,6 @@ std::map<std::string, std::string> RulesIn(const MetadataImage& image, const std
   return rules;
 }
 
-// Whether who runs this reaches each broker where clients are sent.
-void LookAtAddresses(BrokerClients& clients, WhyFindings* findings) {
-  for (const auto& [id, address] : clients.brokers()) {
-    const absl::Status reached = SupportedApis(clients.At(id)).status();
-    if (reached.ok()) continue;
-    findings->push_back({Problem::kAddressUnreachable,
-                         {.brokers = {id}},
-                         {{"address", address}, {"error", std::string(reached.message())}}});
-  }
-}
-
 struct NodeClock {
   int32_t node;
   WallMillis ahead;  // of this machine's
@@ -364,7 +353,7 @@ absl::Status LookAtMetadata(MetadataPast* past, BrokerClients& clients,
 
 CheckResults CheckRisks(BrokerClients& clients, const absl::StatusOr<MetadataPast*>& past) {
   CheckResults out;
-  LookAtAddresses(clients, &out.findings);
+  AddFindings(UnreachableAddresses(clients), &out.findings);
   if (!clients.is_kafka()) LookAtNodes(clients, &out.findings, &out.missing);
   AddFindings(WhyLogs(clients, "", &out.missing), &out.findings);
   if (const auto quorum = DescribeQuorum(clients); quorum.ok()) {

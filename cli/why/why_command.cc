@@ -29,6 +29,7 @@
 #include "diagnosis/quorum_findings.h"
 #include "diagnosis/replication_findings.h"
 #include "diagnosis/responsive_brokers.h"
+#include "diagnosis/unclean_elections.h"
 #include "history/moment.h"
 #include "history/past_answers.h"
 #include "metadata/internal_topics.h"
@@ -153,7 +154,10 @@ absl::StatusOr<WhyFindings> WhyMetadata(MetadataPast* past, const std::string& t
   Q_ASSIGN_OR_RETURN(const Troubles troubles, FindTroubles(past, topic));
   *image = troubles.image;
   *words = ReassignmentNotes(troubles, topic);
-  return FindingsIn(troubles, topic);
+  WhyFindings findings = FindingsIn(troubles, topic);
+  Q_ASSIGN_OR_RETURN(WhyFindings elections, UncleanElections(past, topic));
+  AddFindings(std::move(elections), &findings);
+  return findings;
 }
 
 // A healthy Apache Kafka is spared the download of its history.
@@ -212,6 +216,9 @@ std::optional<int> WhyClusterOnce(const WhyOptions& options, const WhyFindings& 
   std::vector<std::string> words = ReassignmentNotes(*troubles, "");
   if (!options.place.directory.empty()) {
     words = NotesOnFiles(options.place.directory, opened->get());
+    const absl::StatusOr<WhyFindings> elections = UncleanElections(opened->get(), "");
+    if (!elections.ok()) return MetadataExitCode("why", elections.status());
+    AddFindings(*elections, &findings);
     if (troubles->image.index() == LogIndex(0))
       missing.emplace_back("the cluster: these files have no metadata");
   } else if (auto clients = ConnectBrokers(*asking); clients.ok()) {
@@ -400,6 +407,8 @@ int WhyWithControllers(WhyOptions options, const std::string& config_file) {
     return ReportError(
         "controllers not asked",
         absl::UnavailableError("none responds; they are down, or do not accept this node"));
+  if (const auto unset = VotersNotConfigured(views, controllers.size()))
+    return ReportFindings(kSchema, options, {*unset}, {}, {"brokers and topics"}, "");
   WhyFindings findings = disks;
   findings.emplace_back(Problem::kNoController)
       .Explain(Because::kFewRespond,

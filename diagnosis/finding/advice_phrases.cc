@@ -35,6 +35,7 @@ constexpr BecausePhrase kBecausePhrases[] = {
      "without a controller, failed brokers stay leaders and in the ISR, which blocks fetches and "
      "commits"},
     {Because::kRebalancing, "the group does not finish its rebalance"},
+    {Because::kLeaderAddress, "the followers cannot reach the leader at its advertised address"},
     {Because::kAclComparedAsText,
      "the previous version compares its host and its principal as text"},
     {Because::kAclFromEarlierVersion,

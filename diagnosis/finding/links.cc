@@ -134,6 +134,12 @@ std::optional<Because> CauseOfGroup(const WhyFinding& cause, const WhyFinding& g
                Because::kCannotCommit);
 }
 
+// Followers that run fall behind a leader whose address is wrong, and nothing about them helps.
+bool IsBehindUnreachableLeader(const WhyFinding& cause, const WhyFinding& effect) {
+  return cause.problem == Problem::kAddressUnreachable &&
+         cause.scope.brokers.contains(static_cast<int32_t>(effect.Number("leader")));
+}
+
 bool Explains(const WhyFinding& cause, const WhyFinding& effect) {
   if (cause.weight == FindingWeight::kWas) return false;
   const Stage stage = StageOf(cause.problem);
@@ -143,7 +149,8 @@ bool Explains(const WhyFinding& cause, const WhyFinding& effect) {
                                  [&](int32_t id) { return IsOutageOf(cause, id); });
     case Stage::kPartition:
       if (effect.problem == Problem::kLeaderUnreachable) return stage == Stage::kQuorum;
-      return stage == Stage::kNode && NodeExplains(cause, effect);
+      return IsBehindUnreachableLeader(cause, effect) ||
+             (stage == Stage::kNode && NodeExplains(cause, effect));
     case Stage::kRequest:
       return ExplainsRejection(cause, effect);
     case Stage::kGroup:
@@ -237,6 +244,10 @@ void LinkCauses(WhyFindings* findings) {
     if (!effect.caused_by) continue;
     const WhyFinding& cause = (*findings)[*effect.caused_by];
     QCHECK(StageOf(cause.problem) < StageOf(effect.problem));
+    if (IsBehindUnreachableLeader(cause, effect)) {
+      effect.because = Because::kLeaderAddress;
+      effect.remedies.clear();
+    }
     if (StageOf(effect.problem) != Stage::kGroup) continue;
     const Because because = CauseOfGroup(cause, effect).value_or(effect.because);
     if (std::exchange(effect.because, because) != because) effect.remedies.clear();

@@ -46,6 +46,19 @@ TEST_F(FindingLinksTest, OneIncidentIsOneEntryThatIsAsUrgentAsItsWorstEffect) {
   EXPECT_EQ(AdviceText(findings[0]), "");
 }
 
+TEST_F(FindingLinksTest, FollowersAreNotBlamedForTheAddressOfTheirLeader) {
+  isr_.scope.brokers = {1, 2};
+  isr_.evidence["leader"] = 3;
+  isr_.remedies = {{Remedy::kDeleteSetting}};
+  WhyFindings findings = {{Problem::kAddressUnreachable, {.brokers = {2}}}, isr_};
+  LinkCauses(&findings);
+  EXPECT_FALSE(findings[1].caused_by.has_value());
+  findings[0].scope.brokers = {3};
+  LinkCauses(&findings);
+  EXPECT_EQ(findings[1].because, Because::kLeaderAddress);
+  EXPECT_TRUE(findings[1].remedies.empty());
+}
+
 TEST_F(FindingLinksTest, AnotherBrokerExplainsNothing) {
   down_.scope.brokers = {2};
   EXPECT_EQ(Tree(), "partition-under-min-isr(client-refused(group-stands-still)) broker-down");

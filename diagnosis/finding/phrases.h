@@ -61,6 +61,7 @@ enum class Problem {
   kControllerNeverJoined,
   kControllersCannotVote,
   kMajorityCannotVote,
+  kVotersNotConfigured,
   kFewControllers,
   kControllerRegistrationStale,
   kSeparateClusters,
@@ -84,6 +85,7 @@ enum class Problem {
   // Topics and their records.
   kTopicDeleted,
   kTopicRecreated,
+  kUncleanElection,
   kRetentionWillDelete,
   kCleanupPaused,
   kTransactionHanging,
@@ -144,6 +146,7 @@ enum class Because {
   kCannotCommit,
   kNoController,
   kRebalancing,
+  kLeaderAddress,
   kAclComparedAsText,
   kAclFromEarlierVersion,
 };

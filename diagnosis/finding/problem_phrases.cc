@@ -195,6 +195,11 @@ constexpr ProblemPhrase kProblemPhrases[] = {
      "{brokers:#Controller} cannot vote with a new or emptied disk",
      "too few controllers have kept their disks to admit a new one",
      "`!quorum rescue -c server.properties --dry-run # on an intact controller (recovery.md)`"},
+    {Problem::kVotersNotConfigured, "voters-not-configured", kNow,
+     "No controller is active: {brokers:#controller} cannot vote, and no voter responds",
+     "this quorum is static, so only controller.quorum.voters names its voters; "
+     "controller.quorum.bootstrap.servers does not",
+     "set controller.quorum.voters on every node as it was before, and restart them"},
     {Problem::kFewControllers, "few-controllers", kNext,
      "The quorum has only {voters:#voter}: if one fails, nothing can be changed and no leader can "
      "be replaced",
@@ -295,6 +300,12 @@ constexpr ProblemPhrase kProblemPhrases[] = {
     {Problem::kTopicRecreated, "topic-deleted", kWas,
      "An earlier topic {topic} was deleted with its records, and the current one was created later",
      "", "`topic restore {topic} # what was written since stays readable, under another name`"},
+    {Problem::kUncleanElection, "unclean-election", kWas,
+     "An unclean election may have lost acknowledged records of {partitions}",
+     "broker {broker} became the leader, although it was not known to have all records, for "
+     "example because it is the only replica and returned with an empty disk",
+     "write the missing records again, and check the groups' offsets; `metadata log --topic "
+     "{topic}`"},
     {Problem::kRetentionWillDelete, "retention-will-delete", kNext,
      "Topic {topic} will lose records that it kept until now ({retention}, in place of "
      "{retention_before}): {excess}",
