@@ -120,7 +120,7 @@ constexpr Row kUnknown = {
 
 // The remedies from kRemedies on are the same in every library.
 constexpr std::string_view kGeneralAdvice[] = {
-    "the write was rejected or timed out, and the application continued: check the delivery result "
+    "the write was rejected, and the application continued: check the delivery result "
     "of each record (a flush alone does not). On an error, retry or exit before the offset is "
     "committed, "
     "or write to a dead-letter topic (--results A+B)",
@@ -151,9 +151,21 @@ constexpr std::string_view kGeneralAdvice[] = {
     "an input was probably applied twice or not at all: store state and offsets in one transaction "
     "(Kafka Streams: processing.guarantee=exactly_once_v2), or make the update idempotent",
     "acknowledge a record only after its result is stored, and release it if that fails; with "
-    "implicit acknowledgement, the next poll or commit accepts all records of the previous poll"};
+    "implicit acknowledgement, the next poll or commit accepts all records of the previous poll",
+    "no broker got these results. Either the library gave up during the fault, which only the "
+    "delivery result of each record shows (a flush does not), or the application dropped the "
+    "inputs, "
+    "for example as too late",
+    "the application wrote no result from then on, but kept committing: its writing task or "
+    "producer "
+    "has ended. Restart it after an error, or let the process exit",
+    "a broker returned at a new address: after a connection error, fetch the metadata again "
+    "through "
+    "the bootstrap servers (Java: metadata.recovery.strategy=rebootstrap). If the library should "
+    "do "
+    "that itself, upgrade it, or recreate the client when it stalls"};
 static_assert(kRemedies + std::size(kGeneralAdvice) ==
-              static_cast<size_t>(Remedy::kAcknowledgeLater) + 1);
+              static_cast<size_t>(Remedy::kFollowAddress) + 1);
 
 }  // namespace
 

@@ -265,7 +265,8 @@ void ChaosControl::HandleNode(const HttpMessage& request, const std::string& pat
   auto done = [this, what, node, timing = *timing,
                reply = std::move(reply)](const absl::Status& status) mutable {
     if (status.ok()) proxy_->OnDeparture(node, timing);
-    if (status.ok() && !what.empty()) proxy_->witness().OnFailure(what, timing.span());
+    if (status.ok() && !what.empty())
+      proxy_->witness().OnFailure(what, timing.span(), timing.old_address != OldAddress::kKept);
     reply(status.ok() ? Say(json::object()) : ErrorResponse(status));
   };
   if (is_outage) return done(proxy_->BeginOutage(node, timing->duration));

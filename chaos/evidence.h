@@ -135,6 +135,7 @@ struct Failure {
   std::string what;
   MonoTime until = at;
   int64_t times = 1;
+  bool changes_address = false;  // of a broker
 };
 
 struct Evidence {
@@ -162,7 +163,8 @@ struct Evidence {
 // A partition as readers of committed records see it.
 struct FinalLog {
   int64_t start = 0;
-  bool has_gaps = false;  // compacted: records may have gone
+  bool has_gaps = false;      // compacted: records may have gone
+  bool is_compacted = false;  // by its cleanup.policy
   // Behind it a transaction is open, and readers of committed records see nothing yet.
   int64_t end = INT64_MAX;
   std::unordered_map<uint64_t, int32_t> records;  // how often each is there, by HashOf

@@ -50,6 +50,9 @@ enum class Remedy {
   kRetryCall,             // a failed call to a dependency must not skip the input
   kKeepInvariant,         // update state and offsets together
   kAcknowledgeLater,      // a share consumer acknowledges a record after its result is stored
+  kNeverSent,             // the library has given up in an outage, or the application has
+  kWatchWriter,           // the part that writes has ended, and the one that commits has not
+  kFollowAddress,         // look a broker up again when its address fails
 };
 
 struct Finding {

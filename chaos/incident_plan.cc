@@ -9,6 +9,7 @@
 #include "base/check.h"
 #include "base/printable.h"
 #include "chaos/plan.h"
+#include "chaos/plan_units.h"
 
 namespace quorate::chaos {
 namespace {
@@ -122,14 +123,21 @@ IncidentScript IncidentPlan(Incidents story) {
 
 IncidentScript CutScript(const std::vector<std::string>& lines, WallMillis from, WallMillis to) {
   IncidentScript script;
-  bool is_wanted = true;
-  for (const std::string& line : lines) {
-    const std::string text(absl::StripAsciiWhitespace(line));
-    absl::Time begin;
-    if (absl::ParseTime(kScenarioLine, text, &begin, nullptr))
-      is_wanted = from <= absl::ToUnixMillis(begin) && absl::ToUnixMillis(begin) < to;
-    if (is_wanted) script.lines.push_back(line);
-    is_wanted |= text == "end";
+  for (auto line = lines.begin(); line != lines.end();) {
+    absl::Time time;
+    if (!absl::ParseTime(kScenarioLine, std::string(absl::StripAsciiWhitespace(*line)), &time,
+                         nullptr)) {
+      script.lines.push_back(*line++);
+      continue;
+    }
+    std::vector<std::string> scenario;
+    while (line != lines.end() &&
+           (scenario.empty() || absl::StripAsciiWhitespace(scenario.back()) != "end"))
+      scenario.push_back(*line++);
+    const WallMillis begin = absl::ToUnixMillis(time);
+    const Micros length = OwnTimeOf(ParsePlan(scenario).value_or(std::vector<PlanStep>()));
+    if (begin < to && begin + length / Millis(1) >= from)
+      script.lines.insert(script.lines.end(), scenario.begin(), scenario.end());
   }
   return script;
 }

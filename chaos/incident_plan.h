@@ -47,7 +47,7 @@ struct IncidentScript {
 
 IncidentScript IncidentPlan(Incidents story);
 
-// Takes the lines of such a plan, and leaves out the scenarios that began outside [from, to). It
+// Takes the lines of such a plan, and leaves out the scenarios that lie outside [from, to). It
 // fills in only `lines`.
 IncidentScript CutScript(const std::vector<std::string>& lines, WallMillis from, WallMillis to);
 

@@ -19,12 +19,18 @@ bool WasKilledAfter(const Evidence& evidence, MonoTime committed) {
   });
 }
 
-bool WasGivenUpInOutage(const Evidence& evidence, MonoTime committed) {
+bool WasCommittedInOutage(const Evidence& evidence, MonoTime committed) {
   const auto is_outage = [committed](const Failure& one) {
     return one.until - one.at >= kLongFault && one.at + kLongFault <= committed &&
            committed - one.until <= kAtWork;
   };
   return std::ranges::any_of(evidence.failures, is_outage) && !WasKilledAfter(evidence, committed);
+}
+
+bool IsNearAddressChange(const Evidence& evidence, MonoTime at) {
+  return std::ranges::any_of(evidence.failures, [at](const Failure& one) {
+    return one.changes_address && one.at - at <= kLongFault && at - one.until <= kAtWork;
+  });
 }
 
 std::string CauseBetween(const Evidence& evidence, MonoTime begin, MonoTime end) {

@@ -35,6 +35,11 @@ std::optional<Silence> LongestSilence(const Evidence& evidence) {
   }
   if (longest.length < kWorthAWord) return std::nullopt;
   longest.beside = FailureBeside(evidence, longest.from);
+  for (const Failure& one : evidence.failures) {
+    const Micros overlap =
+        std::min(one.until, longest.from + longest.length) - std::max(one.at, longest.from);
+    if (2 * overlap > longest.length) longest.beside = one.what;
+  }
   if (longest.of_readers && longest.beside == kProgramKilled) {
     longest.cause =
         "a member that did not leave its group keeps its partitions until session.timeout.ms has "

@@ -6,6 +6,7 @@
 #include "chaos/copies.h"
 #include "chaos/record_hash.h"
 #include "chaos/results/pending.h"
+#include "chaos/skipped_records.h"
 
 namespace quorate::chaos {
 namespace {

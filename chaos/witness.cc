@@ -449,7 +449,7 @@ void Witness::OnConnectionEnd(uint64_t connection) {
   });
 }
 
-void Witness::OnFailure(const std::string& what, Micros duration) {
+void Witness::OnFailure(const std::string& what, Micros duration, bool changes_address) {
   constexpr Micros kPause = std::chrono::seconds(5);
   if (what == kProgramKilled || what == kProgramExited) --unnamed_producer_;
   if (what == kProgramExited) return;
@@ -465,7 +465,8 @@ void Witness::OnFailure(const std::string& what, Micros duration) {
   }
   ThisSecond();  // times count from the first thing that happened
   latest_failures_[what] = evidence_.failures.size();
-  evidence_.failures.push_back({.at = now, .what = what, .until = now + duration});
+  evidence_.failures.push_back(
+      {.at = now, .what = what, .until = now + duration, .changes_address = changes_address});
 }
 
 }  // namespace quorate::chaos

@@ -61,7 +61,8 @@ class Witness {
   void OnConnectionEnd(uint64_t connection);
   // Something was broken, as a person would say it; what comes again within seconds is the same.
   // It lasts for `duration`, if that is known.
-  void OnFailure(const std::string& what, Micros duration = Micros(0));
+  void OnFailure(const std::string& what, Micros duration = Micros(0),
+                 bool changes_address = false);
 
  private:
   // One of the sendings in Evidence::sent: a record by its hash, and which of its sendings.

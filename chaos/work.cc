@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <iterator>
 #include <map>
 #include <optional>
 #include <ranges>
@@ -15,6 +16,7 @@
 #include "chaos/loss_causes.h"
 #include "chaos/record_hash.h"
 #include "chaos/results/hops.h"
+#include "chaos/skipped_records.h"
 
 namespace quorate::chaos {
 namespace {
@@ -23,6 +25,10 @@ using Kind = Finding::Kind;
 
 // A member hears with its next heartbeat that it has lost a partition.
 constexpr Micros kHeardOfIt = std::chrono::seconds(5);
+// An input may be committed so long before its result is sent.
+constexpr Micros kLastBatch = std::chrono::seconds(2);
+// Longer than a commit timer, and than the outages of a sweep.
+constexpr Micros kLongWithoutWrites = std::chrono::seconds(15);
 
 // What is known of one input's records in the topic of results.
 struct Writes {
@@ -31,22 +37,6 @@ struct Writes {
   MonoTime last_begun;      // the first attempt of `last`, which its library may have retried
   bool has_failed = false;  // one of them had no answer, or an error
 };
-
-bool HasCommitted(const GroupEvidence& group, const PartitionKey& partition, MonoTime by) {
-  const auto commits = group.commits.find(partition);
-  return commits != group.commits.end() && !commits->second.empty() &&
-         commits->second.front().at <= by;
-}
-
-// The program was killed before its group had committed anything in the partition: the next process
-// began where its settings say.
-bool BeganAnew(const Evidence& evidence, const GroupEvidence& group, const PartitionKey& partition,
-               MonoTime at) {
-  return !HasCommitted(group, partition, at) &&
-         std::ranges::any_of(evidence.failures, [at](const Failure& one) {
-           return one.what == kProgramKilled && one.at <= at;
-         });
-}
 
 class WorkJudge {
  public:
@@ -69,7 +59,7 @@ class WorkJudge {
         for (const Sending& one : sent.sendings) by_copy_[{partition.second, one.copy}] = &sent;
         const Sending& last = sent.sendings.back();
         last_write_ = std::max(last_write_, last.at);
-        if (last.rejected) first_rejection_ = std::min(first_rejection_, last.ended);
+        if (last.rejected) rejections_.insert(last.ended);
         by_copy_[{partition.second, HashOfCopy(hash, kNoTimestamp)}] = &sent;
         if (work.by_key && sent.key != 0) by_name_[sent.key].push_back(&sent);
       }
@@ -323,6 +313,10 @@ class WorkJudge {
     }
     if (!work_.poison_at_gap.empty() && sent == nullptr) return JudgePoisoned(item);
     if (const Commit* const done = DoneBy(item)) {
+      if (HasStoppedWriting(*done)) {
+        return findings_.Add(CaseOf(Kind::kUnprocessed, done->client, Remedy::kWatchWriter),
+                             last_write_, 1, std::nullopt, ExampleOf(item));
+      }
       const Remedy remedy = RemedyForLoss(item, sent, done->at);
       return findings_.Add(CaseOf(Kind::kUnprocessed, done->client, remedy), done->at, 1,
                            CauseOf(*done, sent), ExampleOf(item));
@@ -334,6 +328,7 @@ class WorkJudge {
     const bool drops_out = group_->dropouts.contains(client);
     Findings::Case found =
         CaseOf(Kind::kStopped, client, drops_out ? Remedy::kPollInterval : Remedy::kRestart);
+    if (IsNearAddressChange(evidence_, at)) found.remedy = Remedy::kFollowAddress;
     if (WasResetToEnd(item) || (sent != nullptr && sent->sendings.back().rejected &&
                                 WritesOnAfter(sent->sendings.back()))) {
       found.remedy = RemedyForLoss(item, sent, MonoTime::Max());
@@ -352,6 +347,24 @@ class WorkJudge {
                   ExampleOf(item));
   }
 
+  // Whether the last result was sent around this commit or before it, and the commits went on.
+  bool HasStoppedWriting(const Commit& done) const {
+    return writer_ >= 0 && !unanswered_ && done.at + kLastBatch >= last_write_ &&
+           std::ranges::any_of(group_->commits, [this](const auto& one) {
+             return !one.second.empty() && one.second.back().at > last_write_ + kLongWithoutWrites;
+           });
+  }
+
+  // The last result that stayed rejected shortly before a commit. Without keys, it may be any
+  // input's.
+  std::optional<MonoTime> RejectionBefore(MonoTime committed) const {
+    const auto later = rejections_.upper_bound(committed);
+    if (work_.by_key || later == rejections_.begin()) return std::nullopt;
+    const bool is_recent =
+        committed == MonoTime::Max() || committed - *std::prev(later) <= kLongWithoutWrites;
+    return is_recent ? std::optional(*std::prev(later)) : std::nullopt;
+  }
+
   bool WritesOnAfter(const Sending& sending) const { return last_write_ > sending.ended; }
 
   bool WasResetToEnd(const WorkItem& item) const {
@@ -366,19 +379,19 @@ class WorkJudge {
     if (WasResetToEnd(item)) return RemedyForReset(evidence_, group_name_, item.input);
     if (work_.is_external()) return Remedy::kStoreFirst;
     if (work_.had_failed_call && sent == nullptr && !WasKilledAfter(evidence_, committed) &&
-        !WasGivenUpInOutage(evidence_, committed)) {
+        !WasCommittedInOutage(evidence_, committed)) {
       return Remedy::kRetryCall;
     }
     if (unanswered_) return Remedy::kAllReplicas;
     if (group_->in_transactions) return Remedy::kRewind;
-    if (WasGivenUpInOutage(evidence_, committed)) return Remedy::kCheckDelivery;
+    const bool was_rejected =
+        sent != nullptr ? sent->sendings.back().rejected : RejectionBefore(committed).has_value();
+    if (!was_rejected && WasCommittedInOutage(evidence_, committed)) return Remedy::kNeverSent;
     const Sending* const last = sent != nullptr ? &sent->sendings.back() : nullptr;
     if (last != nullptr)
       return last->rejected && last->ended <= committed ? Remedy::kCheckDelivery
                                                         : Remedy::kCommitLater;
-    // Without keys, any result that stayed rejected may be this input's.
-    return !work_.by_key && first_rejection_ <= committed ? Remedy::kCheckDelivery
-                                                          : Remedy::kCommitLater;
+    return was_rejected ? Remedy::kCheckDelivery : Remedy::kCommitLater;
   }
 
   // In a transaction only its end promises anything.
@@ -392,7 +405,9 @@ class WorkJudge {
   std::string CauseOf(const Commit& done, const SentRecord* result) const {
     if (result != nullptr) return FailureBeside(evidence_, result->sendings.back().at);
     if (WasKilledAfter(evidence_, done.at)) return kProgramKilled;
-    const bool follows_fault = WasGivenUpInOutage(evidence_, done.at) || work_.had_failed_call;
+    if (const auto rejection = RejectionBefore(done.at))
+      return FailureBeside(evidence_, *rejection);
+    const bool follows_fault = WasCommittedInOutage(evidence_, done.at) || work_.had_failed_call;
     return follows_fault ? FailureBeside(evidence_, done.at) : "";
   }
 
@@ -477,6 +492,8 @@ class WorkJudge {
   bool WasCommittedAsNext(const WorkItem& item, const Sending& result) const {
     const auto commits = group_->commits.find(item.input);
     if (commits == group_->commits.end() || !result.acknowledged() || HasCaughtUp()) return false;
+    // A group that has stalled does not reach the end either.
+    if (lacks_results_) return false;
     return std::any_of(commits->second.begin(), commits->second.end(), [&](const Commit& commit) {
       return commit.next == item.offset && commit.at > result.ended &&
              !WasDoneAgain({item.input, item.offset - 1}, result.ended, commit.at);
@@ -523,14 +540,15 @@ class WorkJudge {
   const Hops hops_;
   std::set<std::string> writers_;  // ids of clients that wrote results
   int32_t writer_ = -1;            // one of them; -1: there is none
-  bool unanswered_ = false;        // some of them without asking for an answer
+  const bool lacks_results_ = std::ranges::any_of(work_.items, &WorkItem::lacks_results);
+  bool unanswered_ = false;  // some of them without asking for an answer
   // Results by partition and hash, as logs have them.
   std::map<std::pair<int32_t, uint64_t>, const SentRecord*> by_copy_;
   std::map<uint64_t, std::vector<const SentRecord*>> by_name_;  // results by hashes of their inputs
   std::map<std::pair<PartitionKey, int64_t>, const WorkItem*> by_input_;
-  int64_t lost_ = 0;                            // results that are not known by name
-  MonoTime last_write_;                         // of a result
-  MonoTime first_rejection_ = MonoTime::Max();  // of one that was not sent again
+  int64_t lost_ = 0;               // results that are not known by name
+  MonoTime last_write_;            // of a result
+  std::set<MonoTime> rejections_;  // of those that were not sent again
   std::string topic_;
   std::string group_name_;
   const GroupEvidence* group_ = nullptr;
@@ -542,20 +560,6 @@ std::vector<std::string> TopicsOf(const std::string& results) {
   return absl::StrSplit(results, '+');
 }
 
-Remedy RemedyForReset(const Evidence& evidence, const std::string& group,
-                      const PartitionKey& partition) {
-  const auto lookup = evidence.first_end_lookups.find(partition);
-  if (lookup == evidence.first_end_lookups.end()) return Remedy::kNoSeek;
-  if (!evidence.groups.contains(group)) return Remedy::kEarliest;
-  const GroupEvidence& known = evidence.groups.at(group);
-  const bool began_without_lookup =
-      known.owners.contains(partition) && known.owners.at(partition).front().from < lookup->second;
-  const bool resets_to_start = std::ranges::any_of(known.begun, [&evidence](const auto& one) {
-    return evidence.start_lookups.contains(one.first) && !evidence.end_lookups.contains(one.first);
-  });
-  return began_without_lookup || resets_to_start ? Remedy::kNoSeek : Remedy::kEarliest;
-}
-
 bool AreResultsRight(const std::vector<Work>& works) {
   const auto is_right = [](const Work& work) {
     return work.violation.empty() && work.refusal.empty() &&
@@ -564,12 +568,6 @@ bool AreResultsRight(const std::vector<Work>& works) {
   const auto has_results = [](const Work& work) { return !work.results.empty(); };
   return std::ranges::any_of(works, has_results) &&
          std::ranges::all_of(works | std::views::filter(has_results), is_right);
-}
-
-bool IsUnintended(const Evidence& evidence, const Jump& jump) {
-  const auto group = evidence.groups.find(jump.reader);
-  return jump.out_of_range || (group != evidence.groups.end() &&
-                               BeganAnew(evidence, group->second, jump.partition, jump.at));
 }
 
 void JudgeWork(const Evidence& evidence, const FinalLogs& logs, const Work& work,

@@ -53,16 +53,8 @@ struct Work {
   bool is_external() const { return results == kResultStore; }
 };
 
-// For a group that skipped records of a partition. auto.offset.reset is not the cause if nobody
-// looked up its end, or if the group has begun at the start, there or elsewhere.
-Remedy RemedyForReset(const Evidence& evidence, const std::string& group,
-                      const PartitionKey& partition);
-
 // Whether results or an invariant were checked, and nothing is missing.
 bool AreResultsRight(const std::vector<Work>& works);
-
-// Whether a jump is a finding even if no result is known to be missing.
-bool IsUnintended(const Evidence& evidence, const Jump& jump);
 
 // The topics among which each input has one result.
 std::vector<std::string> TopicsOf(const std::string& results);

@@ -360,10 +360,38 @@ TEST_F(JudgeWorkTest, AResultThatWasNeverSentIsDatedByItsNeighbours) {
   EXPECT_EQ(Only().beside, kProgramKilled);
 }
 
-TEST_F(JudgeWorkTest, ACommitInAnOutageHasIgnoredATimeout) {
+TEST_F(JudgeWorkTest, LossesAfterTheLastWriteAreOneFindingWithItsCause) {
+  group.commits[kOrders].push_back({30, 0, At(60)});
+  evidence.failures = {{At(5), "a rejection"}, {At(50), "outage", At(60)}};
+  Miss(15);
+  Miss(25);
+  EXPECT_EQ(Only().remedy, Remedy::kWatchWriter);
+  EXPECT_EQ(Only().beside, "a rejection");
+}
+
+TEST_F(JudgeWorkTest, AStallAtAnAddressChangeIsNotBlamedOnTheLoop) {
+  Miss(25);
+  evidence.failures = {{.at = At(21), .what = "stop", .until = At(30), .changes_address = true}};
+  EXPECT_EQ(Only().remedy, Remedy::kFollowAddress);
+}
+
+TEST_F(JudgeWorkTest, AChangelogIsNeverPending) {
+  const PartitionKey changelog{"changelog", 0};
+  group.begun[changelog] = 0;
+  evidence.sent[changelog];
+  FinalLogs logs;
+  logs[changelog].offsets = {0, 1};
+  Miss(15);
+  EXPECT_EQ(Judge(evidence, logs, {work}).findings.at(0).kind, Kind::kStopped);
+  logs[changelog].is_compacted = true;
+  EXPECT_EQ(Judge(evidence, logs, {work}).findings.at(0).kind, Kind::kUnprocessed);
+}
+
+TEST_F(JudgeWorkTest, ACommitInAnOutageFollowsATimeoutOrADrop) {
   Miss(15);
   evidence.failures = {{At(11), "outage all nodes", At(60)}};
-  EXPECT_EQ(Only().remedy, Remedy::kCheckDelivery);
+  Write(3, "6", 0, 61);
+  EXPECT_EQ(Only().remedy, Remedy::kNeverSent);
   EXPECT_EQ(Only().beside, "outage all nodes");
   evidence.failures.push_back({At(21), kProgramKilled});
   EXPECT_EQ(Only().remedy, Remedy::kCommitLater);

@@ -61,8 +61,13 @@ Coverage CoverageOf(const Evidence& evidence, const std::vector<Work>& works) {
   const char* const without_transactions =
       has_share_group ? "a share group delivers at least once, so a duplicate in a topic is a note"
                       : "needs transactions; without them a duplicate after a crash is a note";
+  const bool lacks_results = std::ranges::any_of(works, [](const Work& work) {
+    return !work.results.empty() && std::ranges::any_of(work.items, &WorkItem::lacks_results);
+  });
   for (const Work& work : works) {
-    if (work.results == kInvariant) add(true, "the invariant of --verify-command", "");
+    if (work.results == kInvariant)
+      add(!lacks_results, "the invariant of --verify-command",
+          "it runs once all results are there");
     if (work.results.empty() || work.results == kInvariant) continue;
     add(true,
         work.baseline.empty()

@@ -12,7 +12,9 @@ Hops::Hops(const Evidence& evidence, const FinalLogs& logs)
   std::erase_if(pending_, [](const PendingRecords& one) { return !one.is_own; });
   std::set<std::string> read;
   for (const auto& [name, group] : evidence.groups) {
-    for (const auto& [partition, offset] : group.begun) read.insert(partition.first);
+    for (const auto& [partition, offset] : group.begun) {
+      if (!IsChangelog(evidence, logs, name, partition.first)) read.insert(partition.first);
+    }
   }
   for (const auto& [partition, records] : evidence.sent) {
     const auto log = logs.find(partition);

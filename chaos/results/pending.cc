@@ -36,6 +36,19 @@ void AddUnacknowledged(const std::string& name, const GroupEvidence& group,
 
 }  // namespace
 
+bool IsChangelog(const Evidence& evidence, const FinalLogs& logs, const std::string& group,
+                 const std::string& topic) {
+  const auto is_of_topic = [&topic](const auto& one) { return one.first.first == topic; };
+  const auto is_own_seek = [&](const Jump& one) {
+    return one.reader == group && one.partition.first == topic && !one.out_of_range;
+  };
+  const auto log = std::ranges::find_if(logs, is_of_topic);
+  return std::ranges::any_of(evidence.sent, is_of_topic) &&
+         std::ranges::none_of(evidence.groups.at(group).commits, is_of_topic) &&
+         ((log != logs.end() && log->second.is_compacted) ||
+          std::ranges::any_of(evidence.jumps, is_own_seek));
+}
+
 std::vector<PendingRecords> FindPending(const Evidence& evidence, const FinalLogs& logs) {
   std::vector<PendingRecords> all;
   for (const auto& [name, group] : evidence.groups) {
@@ -45,6 +58,9 @@ std::vector<PendingRecords> FindPending(const Evidence& evidence, const FinalLog
     }
     std::set<std::string> topics;
     for (const auto& [partition, offset] : group.begun) topics.insert(partition.first);
+    std::erase_if(topics, [&, &name = name](const std::string& topic) {
+      return IsChangelog(evidence, logs, name, topic);
+    });
     for (const auto& [partition, log] : logs) {
       const auto first = std::ranges::lower_bound(log.offsets, NextOffsetOf(group, partition));
       if (!topics.contains(partition.first) || first == log.offsets.end()) continue;

@@ -26,4 +26,9 @@ struct PendingRecords {
 // In partitions that are not among `logs`, only records that have been fetched count.
 std::vector<PendingRecords> FindPending(const Evidence& evidence, const FinalLogs& logs);
 
+// Whether the group reads the topic only to restore its state: the application writes it, commits
+// no offsets for it, and it is compacted or read from an offset of the application's own choice.
+bool IsChangelog(const Evidence& evidence, const FinalLogs& logs, const std::string& group,
+                 const std::string& topic);
+
 }  // namespace quorate::chaos

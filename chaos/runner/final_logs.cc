@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "admin/configs.h"
 #include "admin/records.h"
 #include "admin/topics.h"
 #include "base/status_macros.h"
@@ -139,6 +140,7 @@ absl::Status ReadFinalLogsOnce(const ClusterAccess& access,
   Q_ASSIGN_OR_RETURN(const auto first, AdminClient::Connect(access, kFinalReadTimeoutMs));
   Q_ASSIGN_OR_RETURN(const auto leaders, LeadersOf(*first, partitions));
   Leaders clients(access);
+  std::map<std::string, std::string> policies;  // by topic
   for (const auto& [partition, leader] : leaders) {
     Q_ASSIGN_OR_RETURN(AdminClient* const client, clients.At(leader));
     std::unordered_map<uint64_t, int32_t> records;
@@ -147,6 +149,10 @@ absl::Status ReadFinalLogsOnce(const ClusterAccess& access,
                          ++records[chaos::HashOf(record)];
                          offsets.push_back(record.offset.value());
                        }));
+    const auto [policy, is_new] = policies.try_emplace(partition.first);
+    if (is_new)
+      policy->second = TopicConfigValue(*client, partition.first, "cleanup.policy").value_or("");
+    log.is_compacted = policy->second.find("compact") != std::string::npos;
     log.records = std::move(records);
     log.offsets = std::move(offsets);
     logs[partition] = std::move(log);

@@ -10,7 +10,7 @@ namespace {
 
 using namespace std::string_view_literals;
 
-constexpr char kInjected[] = "injected by quorate chaos";
+constexpr char kInjected[] = "injected by a fault test";
 
 bool IsHttpCall(std::string_view call) {
   const std::string_view line = call.substr(0, call.find("\r\n"));

@@ -69,9 +69,15 @@ chaos::OldAddress OldAddressOf(const BrokerImage& before, const BrokerImage& aft
 // Takes the changes of a log in their order.
 class IncidentFinder {
  public:
-  IncidentFinder(const LogRange& range, const MetadataImage& start) : range_(range) {
-    for (const auto& [id, broker] : start.brokers()) {
-      if (IsListed(&broker)) brokers_.insert(id.value());
+  IncidentFinder(const LogRange& range, const PastWalk& start) : range_(range) {
+    const WallMillis begin = std::max(range.begin_time, start.last_time());
+    for (const auto& [id, broker] : start.image().brokers()) {
+      brokers_.insert(id.value());
+      if (IsListed(&broker)) continue;
+      away_[id.value()] = {story_.incidents.size(), broker};
+      story_.incidents.push_back(
+          {Incident::Kind::kShutdown, begin, begin,
+           absl::StrFormat("broker %d was away when the range began", id.value()), id.value()});
     }
   }
 
@@ -86,11 +92,12 @@ class IncidentFinder {
   }
 
   chaos::Incidents Finish(const LogTimes& times) {
+    const WallMillis end = std::max(times.last, range_.end_time);
     for (const auto& [id, absence] : away_) {
-      story_.incidents[absence.incident].end = times.last;
+      story_.incidents[absence.incident].end = end;
       story_.incidents[absence.incident].source += "; it has not returned in this range";
     }
-    if (shortage_.has_value()) story_.incidents[*shortage_].end = times.last;
+    if (shortage_.has_value()) story_.incidents[*shortage_].end = end;
     for (const QuorumGap& gap : times.gaps) ExplainGap(gap);
     story_.brokers.assign(brokers_.begin(), brokers_.end());
     return std::move(story_);
@@ -246,11 +253,13 @@ absl::StatusOr<chaos::Incidents> ReadIncidents(MetadataPast& past, const LogRang
                                                             : past.FromOldest(everything));
   Q_ASSIGN_OR_RETURN(const LogTimes times,
                      ReadLogTimes(past.log(), walk.image().index(), range.end));
-  if (times.last == 0) return absl::OutOfRangeError("the log has no record in this time range");
-  IncidentFinder finder(range, walk.image());
+  IncidentFinder finder(range, walk);
   Q_RETURN_IF_ERROR(
       walk.GoTo(range.end, [&finder](const PastChange& change) { return finder.Take(change); }));
-  return finder.Finish(times);
+  chaos::Incidents story = finder.Finish(times);
+  if (times.last == 0 && (story.incidents.empty() || range.end_time == 0))
+    return absl::OutOfRangeError("the log has no record in this time range");
+  return story;
 }
 
 }  // namespace quorate::verify

@@ -28,6 +28,9 @@ struct LogRange {
   std::optional<LogIndex> end;    // exclusive; nullopt: the end of the log
   bool is_kafka = false;
   Millis session_timeout = kQuorateSessionTimeout;
+  // The times of the two ends, if they were given as times; otherwise 0.
+  WallMillis begin_time = 0;
+  WallMillis end_time = 0;
 };
 
 // ERRORS: kOutOfRange if the range has no record, or thousands of incidents; as MetadataPast.

@@ -43,7 +43,8 @@ class LoggedIncidentsTest : public ::testing::Test {
     log_.Write();
     const auto past = MetadataPast::Open(&files_, "/m").value();
     const Millis timeout = is_kafka ? kKafkaSessionTimeout : kQuorateSessionTimeout;
-    script_ = chaos::IncidentPlan(ReadIncidents(*past, {{}, {}, is_kafka, timeout}).value());
+    script_ = chaos::IncidentPlan(
+        ReadIncidents(*past, {begin_, {}, is_kafka, timeout, begin_time_}).value());
     std::vector<std::string> steps;
     for (const auto& step :
          chaos::ParsePlan(script_.lines).value_or(std::vector<chaos::PlanStep>()))
@@ -57,6 +58,8 @@ class LoggedIncidentsTest : public ::testing::Test {
   testing::WrittenLog log_{&files_, "/m/__cluster_metadata-0"};
   int64_t next_ = 0;
   Term term_{1};
+  std::optional<LogIndex> begin_;
+  WallMillis begin_time_ = 0;
   chaos::IncidentScript script_;
 };
 
@@ -83,6 +86,14 @@ TEST_F(LoggedIncidentsTest, QuorateNoticesACrashAtOnce) {
   EXPECT_THAT(Steps(/*is_kafka=*/false),
               ElementsAre("do kill 1 --for 4.0s", "wait 8.5s", "do kill 2 --for 1.5s --linger 1.5s",
                           "wait 21.5s"));
+}
+
+TEST_F(LoggedIncidentsTest, AnAbsenceThatBeganBeforeTheRangeCountsFromItsStart) {
+  At(100, {Fence(102)});
+  begin_ = LogIndex(next_);
+  begin_time_ = kStart + 110'000;
+  Register(140, 102);
+  EXPECT_THAT(Steps(), ElementsAre("do stop 2 --for 30.0s", "wait 50.0s"));
 }
 
 TEST_F(LoggedIncidentsTest, WritesFailWhileTooFewReplicasAreInSync) {

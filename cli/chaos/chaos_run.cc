@@ -11,6 +11,7 @@
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
 #include "base/json_parse.h"
+#include "base/posix/posix_file_system.h"
 #include "base/status_macros.h"
 #include "chaos/plan.h"
 #include "chaos/runner/chaos_program.h"
@@ -41,9 +42,12 @@ absl::Status CheckPlanOptions(const RunOptions& options) {
                             !options.scenarios.empty(), !options.replay.source.empty()};
   if (std::ranges::count(given, true) > 1)
     return absl::InvalidArgumentError("use either --plan or --step, or --scenario, or --replay");
-  if (!options.certificate.command_config.empty() && options.certificate.bootstrap.empty() &&
-      options.replay.source.empty())
-    return absl::InvalidArgumentError("--command-config requires --bootstrap-server or --replay");
+  const std::string& source = options.replay.source;
+  const bool replays_cluster = !source.empty() && !PosixFileSystem().Exists(source);
+  if (options.has_command_config && options.certificate.bootstrap.empty() && !replays_cluster) {
+    return absl::InvalidArgumentError(
+        "--command-config requires --bootstrap-server, or --replay of a running cluster");
+  }
   return absl::OkStatus();
 }
 
@@ -227,6 +231,7 @@ void RegisterChaosRun(Command chaos) {
             : ApplyChaosConfig(options->config, run, "run", &options->service->options);
     options->has_minutes = run.Get("--minutes").given();
     options->has_shrink_minutes = run.Get("--shrink-minutes").given();
+    options->has_command_config = run.Get("--command-config").given();
     options->has_nodes = run.Get("--nodes").given();
     return applied.ok() ? RunUnderChaos(*options) : ReportUsage("not started", applied);
   });

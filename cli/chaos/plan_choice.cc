@@ -51,12 +51,8 @@ std::vector<std::string> DefaultPlanFor(RunOptions* options) {
 absl::StatusOr<std::vector<std::string>> PlanLinesFor(RunOptions* options) {
   if (options->has_default_plan()) return DefaultPlanFor(options);
   if (!options->replay.source.empty()) {
-    // Without --bootstrap-server, nothing else needs it.
-    Q_ASSIGN_OR_RETURN(
-        const chaos::IncidentScript script,
-        ReadReplay(options->replay, options->certificate.bootstrap.empty()
-                                        ? std::exchange(options->certificate.command_config, "")
-                                        : ""));
+    Q_ASSIGN_OR_RETURN(const chaos::IncidentScript script,
+                       ReadReplay(options->replay, options->certificate.command_config));
     for (const std::string& what : script.not_reproduced)
       options->left_out.push_back("not reproduced: " + what);
     return script.lines;

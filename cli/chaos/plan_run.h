@@ -35,6 +35,7 @@ struct RunOptions {
   int nodes = 3;
   bool has_nodes = false;
   CertificateOptions certificate;
+  bool has_command_config = false;  // on the command line, and not from the environment
   std::string plan;
   std::vector<std::string> steps;      // in place of `plan`
   std::vector<std::string> scenarios;  // likewise

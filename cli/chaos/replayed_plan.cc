@@ -100,6 +100,9 @@ absl::StatusOr<chaos::IncidentScript> ReadLoggedPlan(const MetadataSource& sourc
     if (!range.begin.has_value()) return absl::OutOfRangeError("the log ends before --from");
   }
   Q_ASSIGN_OR_RETURN(range.end, past->Find(times.to));
+  range.begin_time = times.from.value_or(Moment()).time.value_or(0);
+  // Nothing is known of the time after the log's end.
+  if (range.end.has_value()) range.end_time = times.to.time.value_or(0);
   Q_ASSIGN_OR_RETURN(chaos::Incidents story, verify::ReadIncidents(*past, range));
   return chaos::IncidentPlan(std::move(story));
 }
@@ -112,8 +115,6 @@ absl::StatusOr<chaos::IncidentScript> ReadScript(const ReplayOptions& options,
   const bool is_local = files.Exists(path);
   if (!is_local && (path.find(':') == std::string::npos || path.find('/') != std::string::npos))
     return absl::NotFoundError("there is no such file or directory, and it is not HOST:PORT");
-  if (is_local && !command_config.empty())
-    return absl::InvalidArgumentError("--command-config is only for a running cluster");
   const absl::StatusOr<MetadataSource> log = OpenReplayedLog(path, is_local, command_config);
   if (log.ok()) return ReadLoggedPlan(*log, options, range);
   if (!is_local || files.IsDirectory(path)) return log.status();

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <nlohmann/json.hpp>
+#include <utility>
 #include <vector>
 
 #include "base/check.h"
@@ -12,6 +13,13 @@
 #include "cli/chaos/chaos_verdict.h"
 
 namespace quorate {
+namespace {
+
+// An application that gets one result for each request timeout would need hours to catch up.
+constexpr size_t kLeastProgress = 15;
+constexpr Micros kCrawlTime = std::chrono::minutes(3);
+
+}  // namespace
 
 absl::StatusOr<std::string> VerdictOn(const ChaosControl& control, ServiceWork* work,
                                       const std::string& failure) {
@@ -57,12 +65,17 @@ absl::Status ResultWait::AwaitAll() {
 absl::StatusOr<bool> ResultWait::Await(Micros stall_timeout, Micros loss_timeout) {
   const Micros least = std::chrono::seconds(service_.stall_timeout);
   size_t fewest = SIZE_MAX;
+  std::pair<MonoTime, size_t> mark(clock_.Now(), SIZE_MAX);
   Micros pause = Millis(250);
   for (MonoTime news = clock_.Now(); clock_.Now() - news < std::max(stall_timeout, least);) {
     Q_ASSIGN_OR_RETURN(const std::optional<size_t> missing, Outstanding());
     if (missing == size_t{0}) return true;
     if (missing.value_or(fewest) < fewest) news = clock_.Now();
     fewest = std::min(fewest, missing.value_or(fewest));
+    if (mark.second == SIZE_MAX || mark.second - fewest >= kLeastProgress)
+      mark = {clock_.Now(), fewest};
+    if (least == Micros(0) && fewest > kLeastProgress && clock_.Now() - mark.first >= kCrawlTime)
+      break;
     if (clock_.Now() - news >= std::max(loss_timeout, least) && AreLost()) break;
     Q_RETURN_IF_ERROR(idle_(std::exchange(pause, std::min<Micros>(2 * pause, Millis(1000)))));
   }
