@@ -6,6 +6,15 @@
 #include "absl/strings/str_join.h"
 
 namespace quorate::chaos {
+namespace {
+
+bool LacksResults(const std::vector<Work>& works) {
+  return std::ranges::any_of(works, [](const Work& work) {
+    return !work.results.empty() && std::ranges::any_of(work.items, &WorkItem::lacks_results);
+  });
+}
+
+}  // namespace
 
 std::vector<std::string> Coverage::Lines() const {
   std::vector<std::string> lines;
@@ -61,12 +70,9 @@ Coverage CoverageOf(const Evidence& evidence, const std::vector<Work>& works) {
   const char* const without_transactions =
       has_share_group ? "a share group delivers at least once, so a duplicate in a topic is a note"
                       : "needs transactions; without them a duplicate after a crash is a note";
-  const bool lacks_results = std::ranges::any_of(works, [](const Work& work) {
-    return !work.results.empty() && std::ranges::any_of(work.items, &WorkItem::lacks_results);
-  });
   for (const Work& work : works) {
     if (work.results == kInvariant)
-      add(!lacks_results, "the invariant of --verify-command",
+      add(!LacksResults(works), "the invariant of --verify-command",
           "it runs once all results are there");
     if (work.results.empty() || work.results == kInvariant) continue;
     add(true,

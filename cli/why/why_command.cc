@@ -103,6 +103,14 @@ void ExplainFromHistory(MetadataPast* past, WhyFindings* findings,
   missing->push_back("who set how long records are kept: " + std::string(explained.message()));
 }
 
+// An old part of the log that cannot be read does not hide what is wrong now.
+void AddUncleanElections(MetadataPast* past, const std::string& subject, WhyFindings* findings,
+                         std::vector<std::string>* missing) {
+  absl::StatusOr<WhyFindings> elections = UncleanElections(past, subject);
+  if (elections.ok()) return AddFindings(*std::move(elections), findings);
+  missing->push_back("earlier unclean elections: " + std::string(elections.status().message()));
+}
+
 // Adds what explains the findings about one topic, group or client, as `why` would show it.
 void AddCauses(const MetadataAddress& place, BrokerClients* clients, WhyFindings* findings) {
   if (std::ranges::all_of(*findings,
@@ -154,10 +162,7 @@ absl::StatusOr<WhyFindings> WhyMetadata(MetadataPast* past, const std::string& t
   Q_ASSIGN_OR_RETURN(const Troubles troubles, FindTroubles(past, topic));
   *image = troubles.image;
   *words = ReassignmentNotes(troubles, topic);
-  WhyFindings findings = FindingsIn(troubles, topic);
-  Q_ASSIGN_OR_RETURN(WhyFindings elections, UncleanElections(past, topic));
-  AddFindings(std::move(elections), &findings);
-  return findings;
+  return FindingsIn(troubles, topic);
 }
 
 // A healthy Apache Kafka is spared the download of its history.
@@ -216,9 +221,7 @@ std::optional<int> WhyClusterOnce(const WhyOptions& options, const WhyFindings& 
   std::vector<std::string> words = ReassignmentNotes(*troubles, "");
   if (!options.place.directory.empty()) {
     words = NotesOnFiles(options.place.directory, opened->get());
-    const absl::StatusOr<WhyFindings> elections = UncleanElections(opened->get(), "");
-    if (!elections.ok()) return MetadataExitCode("why", elections.status());
-    AddFindings(*elections, &findings);
+    AddUncleanElections(opened->get(), "", &findings, &missing);
     if (troubles->image.index() == LogIndex(0))
       missing.emplace_back("the cluster: these files have no metadata");
   } else if (auto clients = ConnectBrokers(*asking); clients.ok()) {
@@ -292,6 +295,7 @@ int WhyTopic(const WhyOptions& options) {
       *findings, [](const WhyFinding& one) { return one.problem == Problem::kTopicDeleted; });
   if (there) {
     if (auto earlier = DeletedTopic(past, topic)) findings->push_back(*std::move(earlier));
+    AddUncleanElections(past, options.subject, &*findings, &missing);
   }
   if (there && options.place.directory.empty()) {
     AddFindings(HealthFindings(health, image, options.subject), &*findings);

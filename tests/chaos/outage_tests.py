@@ -17,16 +17,16 @@ STALL = ("stopped", "")
 MOVED = ("stopped", "at a new address")
 # The plan, the bug with its argument, and the finding with a part of its advice.
 FAULTS = {
-    "linger": ("do kill leader:invoices/0 --for 12s --linger 9s", "ignored-timeout 5", TIMEOUT),
+    "linger": ("do kill leader:invoices/0 --for 12s --linger 9s", "ignored-timeout 3", TIMEOUT),
     "refusing-address": ("do stop 1 --for 3s --new-address refuse", "cached-address", MOVED),
     "silent-address": ("do kill 1 --for 3s --new-address silent", "cached-address", MOVED),
     "warm-up": ("do stop 1 --for 2s --warm-up 4s", "open-port", STALL),
-    "reject-writes": ("do reject-writes all --for 12s", "ignored-timeout 5", TIMEOUT),
+    "reject-writes": ("do reject-writes all --for 12s", "ignored-timeout 3", TIMEOUT),
     "checkpoint": ("program kill", "checkpoint {folder}/checkpoint", ("skipped", "where it seeks")),
     "rolling-restart": ("", "open-port", STALL),
     "kubernetes-rollout": ("", "cached-address", MOVED),
-    "broker-outage": ("", "ignored-timeout 5", TIMEOUT),
-    "zone-outage": ("", "ignored-timeout 5", TIMEOUT),
+    "broker-outage": ("", "ignored-timeout 3", TIMEOUT),
+    "zone-outage": ("", "ignored-timeout 3", TIMEOUT),
 }
 each_variant = pytest.mark.parametrize("variant", ["wrong", "right"])
 

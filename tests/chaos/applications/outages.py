@@ -4,7 +4,7 @@ ignored-timeout  commits after flush(), although a delivery has timed out after 
 cached-address   works only while the broker address that it learned at its start is healthy
 open-port        stops for good if a broker accepts a connection and does not respond at once
 ignored-status   posts each invoice to the URL in ARGUMENT, and ignores the status
-checkpoint       resumes its invoices from a checkpoint in the file ARGUMENT, and wrongly its orders
+checkpoint       resumes its invoices at a checkpoint in the file ARGUMENT, and orders at their end
 """
 import http.client
 import os
@@ -15,7 +15,7 @@ import sys
 import time
 import urllib.parse
 
-from confluent_kafka import Consumer, KafkaException, Producer
+from confluent_kafka import OFFSET_END, Consumer, KafkaException, Producer
 
 BUG, WRONG, ARGUMENT = sys.argv[1], sys.argv[2] == "wrong", sys.argv[-1]
 BASE = {"bootstrap.servers": os.environ["BOOTSTRAP_SERVERS"], "log_level": 0}
@@ -69,8 +69,11 @@ def on_delivery(error, invoice):
 def resume(_, partitions):
     for one in partitions:
         checkpoint = pathlib.Path(f"{ARGUMENT}-{one.partition}")
-        if checkpoint.exists() and (one.topic == "invoices" or WRONG):
-            one.offset = int(checkpoint.read_text() or 0) + (one.topic == "orders")
+        if checkpoint.exists() and one.topic == "invoices":
+            one.offset = int(checkpoint.read_text() or 0)
+        elif checkpoint.exists() and WRONG:
+            time.sleep(0.5)  # Orders arrive while it restores its state.
+            one.offset = OFFSET_END
     consumer.assign(partitions)
     consumer.pause([one for one in partitions if one.topic == "invoices" and one.offset < 0][1:])
 
