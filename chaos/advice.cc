@@ -159,17 +159,18 @@ constexpr std::string_view kGeneralAdvice[] = {
     "the application wrote no result from then on, but kept committing: its writing task or "
     "producer "
     "has ended. Restart it after an error, or let the process exit",
-    "a broker returned at a new address: after a connection error, fetch the metadata again "
-    "through "
-    "the bootstrap servers (Java: metadata.recovery.strategy=rebootstrap). If the library should "
-    "do "
-    "that itself, upgrade it, or recreate the client when it stalls"};
+    // AdviceFor adds it to that for kRestart.
+    ". A broker also returned at a new address then, so check that the client looks it up again "
+    "(Java: "
+    "metadata.recovery.strategy=rebootstrap)"};
 static_assert(kRemedies + std::size(kGeneralAdvice) ==
               static_cast<size_t>(Remedy::kFollowAddress) + 1);
 
 }  // namespace
 
 std::string AdviceFor(Remedy remedy, std::string_view software) {
+  if (remedy == Remedy::kFollowAddress)
+    return AdviceFor(Remedy::kRestart, software) + std::string(std::end(kGeneralAdvice)[-1]);
   if (remedy > Remedy::kOwnPlace)
     return std::string(kGeneralAdvice[static_cast<size_t>(remedy) - kRemedies]);
   const auto* row = std::find_if(std::begin(kRows), std::end(kRows), [software](const Row& one) {
@@ -179,7 +180,14 @@ std::string AdviceFor(Remedy remedy, std::string_view software) {
   const std::string advice(row->advice[static_cast<size_t>(remedy)]);
   // Automatic and manual commits are the same request, so this names no setting.
   if (remedy == Remedy::kCommitLater)
-    return advice + "; a commit by a timer does not wait for that";
+    return advice +
+           "; a commit by a timer does not wait for that. Check each delivery result too, because "
+           "a flush also returns after a failed write";
+  // The traffic does not show what has stopped inside the application.
+  if (remedy == Remedy::kRestart) {
+    return "most often, " + advice +
+           ". If it still polls, look for a worker that has ended, or partitions that stay paused";
+  }
   if (remedy != Remedy::kDeliveryTime) return advice;
   return "the application, or its library after a timeout, sent them again as new records, which "
          "no idempotence covers: a longer " +

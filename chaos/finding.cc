@@ -70,12 +70,10 @@ std::string Finding::ToString() const {
                              topic, them);
       break;
     case Kind::kSkipped:
-      text =
-          is_note
-              ? absl::StrFormat(
-                    "Consumer %s passed over %s of %s by its own seek, and the results are right",
-                    reader, count, topic)
-              : absl::StrFormat("Data loss: consumer %s skipped %s of %s", reader, count, topic);
+      text = is_note
+                 ? absl::StrFormat("Consumer %s passed over %s of %s by its own seek", reader,
+                                   count, topic)
+                 : absl::StrFormat("Data loss: consumer %s skipped %s of %s", reader, count, topic);
       break;
     case Kind::kUnprocessed:
       text = absl::StrFormat("Data loss: %s %s %s, but %s has no output for %s", consumer,

@@ -2,6 +2,10 @@
 
 #include <algorithm>
 #include <chrono>
+#include <vector>
+
+#include "absl/strings/str_join.h"
+#include "chaos/finding.h"
 
 namespace quorate::chaos {
 namespace {
@@ -27,10 +31,19 @@ bool WasCommittedInOutage(const Evidence& evidence, MonoTime committed) {
   return std::ranges::any_of(evidence.failures, is_outage) && !WasKilledAfter(evidence, committed);
 }
 
-bool IsNearAddressChange(const Evidence& evidence, MonoTime at) {
-  return std::ranges::any_of(evidence.failures, [at](const Failure& one) {
-    return one.changes_address && one.at - at <= kLongFault && at - one.until <= kAtWork;
-  });
+StallSuspects SuspectsOfStall(const Evidence& evidence, MonoTime last_commit) {
+  constexpr size_t kMostSuspects = 3;
+  StallSuspects suspects;
+  std::vector<std::string> names;
+  for (const Failure& one : evidence.failures) {
+    if (one.until + kLongFault < last_commit || one.at - last_commit > kAtWork) continue;
+    suspects.has_address_change |= one.changes_address;
+    if (names.size() < kMostSuspects && std::ranges::count(names, one.what) == 0)
+      names.push_back(one.what);
+  }
+  suspects.text =
+      names.empty() ? FailureBeside(evidence, last_commit) : absl::StrJoin(names, ", or ");
+  return suspects;
 }
 
 std::string CauseBetween(const Evidence& evidence, MonoTime begin, MonoTime end) {

@@ -18,8 +18,12 @@ bool WasKilledAfter(const Evidence& evidence, MonoTime committed);
 // Whether the commit came well after a long fault had begun, and no kill followed it.
 bool WasCommittedInOutage(const Evidence& evidence, MonoTime committed);
 
-// Whether a broker left its address around this time.
-bool IsNearAddressChange(const Evidence& evidence, MonoTime at);
+// Nothing tells at which moment an application stopped, only that it was after its last commit.
+struct StallSuspects {
+  std::string text;  // the faults around that commit: "stop node 1, or kill node 3"; may be empty
+  bool has_address_change = false;
+};
+StallSuspects SuspectsOfStall(const Evidence& evidence, MonoTime last_commit);
 
 // A kill in the time [begin, end], or else the longest fault, if it was long; otherwise empty.
 std::string CauseBetween(const Evidence& evidence, MonoTime begin, MonoTime end);

@@ -48,8 +48,11 @@ int64_t JudgeWrites(const Evidence& evidence, const FinalLogs& logs, MonoTime re
   return not_judged;
 }
 
-void JudgeReads(const Evidence& evidence, const FinalLogs& logs, bool are_results_right,
+void JudgeReads(const Evidence& evidence, const FinalLogs& logs, const std::vector<Work>& works,
                 Findings* findings) {
+  const bool are_results_right = AreResultsRight(works);
+  const bool is_state_wrong =
+      std::ranges::any_of(works, [](const Work& work) { return !work.violation.empty(); });
   for (const Jump& jump : evidence.jumps) {
     const auto log = logs.find(jump.partition);
     // Who goes on elsewhere by itself may want that.
@@ -62,7 +65,10 @@ void JudgeReads(const Evidence& evidence, const FinalLogs& logs, bool are_result
     const Remedy remedy =
         was_reset ? Remedy::kEarliest : RemedyForReset(evidence, jump.reader, jump.partition);
     // A stateful service resumes its changelog after its local checkpoint.
-    const bool is_intended = remedy == Remedy::kNoSeek && !jump.out_of_range && are_results_right;
+    const bool restores_state = !jump.out_of_range && !is_state_wrong &&
+                                IsChangelog(evidence, logs, jump.reader, jump.partition.first);
+    const bool is_intended =
+        restores_state || (remedy == Remedy::kNoSeek && !jump.out_of_range && are_results_right);
     findings->Add({.kind = Kind::kSkipped,
                    .topic = jump.partition.first,
                    .client = jump.client,
@@ -80,7 +86,7 @@ Verdict Judge(const Evidence& evidence, const FinalLogs& logs, const std::vector
   Findings findings(evidence);
   Verdict verdict;
   verdict.not_judged = JudgeWrites(evidence, logs, read_at, &findings);
-  JudgeReads(evidence, logs, AreResultsRight(works), &findings);
+  JudgeReads(evidence, logs, works, &findings);
   for (const Work& work : works) JudgeWork(evidence, logs, work, &findings);
   verdict.findings = findings.Take();
   for (Finding& finding : verdict.findings) {

@@ -64,7 +64,11 @@ class WorkJudge {
         if (work.by_key && sent.key != 0) by_name_[sent.key].push_back(&sent);
       }
     }
-    for (const WorkItem& item : work.items) by_input_[{item.input, item.offset}] = &item;
+    for (const WorkItem& item : work.items) {
+      by_input_[{item.input, item.offset}] = &item;
+      if (item.lacks_results())
+        last_lacking_[item.input] = std::max(last_lacking_[item.input], item.offset);
+    }
     if (!work.by_key) {
       for (const std::string& topic : topics) lost_ += findings->LostOf(topic);
     }
@@ -321,21 +325,34 @@ class WorkJudge {
       return findings_.Add(CaseOf(Kind::kUnprocessed, done->client, remedy), done->at, 1,
                            CauseOf(*done, sent), ExampleOf(item));
     }
-    const auto commits = group_->commits.find(item.input);
-    const bool began = commits != group_->commits.end() && !commits->second.empty();
-    const int32_t client = began ? commits->second.back().client : *group_->clients.begin();
-    const MonoTime at = began ? commits->second.back().at : evidence_.begin;
+    const Commit* const last = LastCommitBeforeStall();
+    const int32_t client = last != nullptr ? last->client : *group_->clients.begin();
+    const MonoTime at = last != nullptr ? last->at : evidence_.begin;
+    const StallSuspects suspects = SuspectsOfStall(evidence_, at);
     const bool drops_out = group_->dropouts.contains(client);
     Findings::Case found =
         CaseOf(Kind::kStopped, client, drops_out ? Remedy::kPollInterval : Remedy::kRestart);
-    if (IsNearAddressChange(evidence_, at)) found.remedy = Remedy::kFollowAddress;
+    if (suspects.has_address_change && !drops_out) found.remedy = Remedy::kFollowAddress;
     if (WasResetToEnd(item) || (sent != nullptr && sent->sendings.back().rejected &&
                                 WritesOnAfter(sent->sendings.back()))) {
       found.remedy = RemedyForLoss(item, sent, MonoTime::Max());
     } else if (item.is_overtaken && group_->commits.empty() && !group_->is_share) {
       found = CaseOf(Kind::kUnprocessed, client, Remedy::kOwnPlace);
     }
-    findings_.Add(found, at, 1, std::nullopt, ExampleOf(item));
+    findings_.Add(found, at, 1, suspects.text, ExampleOf(item));
+  }
+
+  // The latest one in the partitions that have stalled, so that one stall is one finding.
+  const Commit* LastCommitBeforeStall() const {
+    const Commit* last = nullptr;
+    for (const auto& [partition, commits] : group_->commits) {
+      const auto lacking = last_lacking_.find(partition);
+      if (commits.empty() || lacking == last_lacking_.end() ||
+          lacking->second < commits.back().next)
+        continue;
+      if (last == nullptr || commits.back().at > last->at) last = &commits.back();
+    }
+    return last;
   }
 
   void JudgePoisoned(const WorkItem& item) {
@@ -493,7 +510,7 @@ class WorkJudge {
     const auto commits = group_->commits.find(item.input);
     if (commits == group_->commits.end() || !result.acknowledged() || HasCaughtUp()) return false;
     // A group that has stalled does not reach the end either.
-    if (lacks_results_) return false;
+    if (!last_lacking_.empty()) return false;
     return std::any_of(commits->second.begin(), commits->second.end(), [&](const Commit& commit) {
       return commit.next == item.offset && commit.at > result.ended &&
              !WasDoneAgain({item.input, item.offset - 1}, result.ended, commit.at);
@@ -538,10 +555,10 @@ class WorkJudge {
   const Work& work_;
   Findings& findings_;
   const Hops hops_;
-  std::set<std::string> writers_;  // ids of clients that wrote results
-  int32_t writer_ = -1;            // one of them; -1: there is none
-  const bool lacks_results_ = std::ranges::any_of(work_.items, &WorkItem::lacks_results);
-  bool unanswered_ = false;  // some of them without asking for an answer
+  std::set<std::string> writers_;                 // ids of clients that wrote results
+  int32_t writer_ = -1;                           // one of them; -1: there is none
+  std::map<PartitionKey, int64_t> last_lacking_;  // the highest offset without its results
+  bool unanswered_ = false;                       // some of them without asking for an answer
   // Results by partition and hash, as logs have them.
   std::map<std::pair<int32_t, uint64_t>, const SentRecord*> by_copy_;
   std::map<uint64_t, std::vector<const SentRecord*>> by_name_;  // results by hashes of their inputs

@@ -369,9 +369,17 @@ TEST_F(JudgeWorkTest, LossesAfterTheLastWriteAreOneFindingWithItsCause) {
   EXPECT_EQ(Only().beside, "a rejection");
 }
 
-TEST_F(JudgeWorkTest, AStallAtAnAddressChangeIsNotBlamedOnTheLoop) {
+TEST_F(JudgeWorkTest, AStallIsOneFindingThatNamesEachFaultAroundTheLastCommit) {
+  const PartitionKey other{"orders", 1};
+  group.begun[other] = 0;
+  group.commits[other] = {{3, 1, At(2)}};
   Miss(25);
-  evidence.failures = {{.at = At(21), .what = "stop", .until = At(30), .changes_address = true}};
+  work.items.push_back({other, 3, "6", {}});
+  evidence.failures = {{At(1), "earlier"},
+                       {.at = At(15), .what = "stop", .until = At(19), .changes_address = true},
+                       {At(25), "outage", At(90)},
+                       {At(50), "later"}};
+  EXPECT_EQ(Only().beside, "stop, or outage");
   EXPECT_EQ(Only().remedy, Remedy::kFollowAddress);
 }
 
@@ -385,6 +393,9 @@ TEST_F(JudgeWorkTest, AChangelogIsNeverPending) {
   EXPECT_EQ(Judge(evidence, logs, {work}).findings.at(0).kind, Kind::kStopped);
   logs[changelog].is_compacted = true;
   EXPECT_EQ(Judge(evidence, logs, {work}).findings.at(0).kind, Kind::kUnprocessed);
+  evidence.failures = {{At(1), kProgramKilled}};
+  evidence.jumps = {{"billing", changelog, 0, 2, 0, false, At(2)}};
+  EXPECT_TRUE(Judge(evidence, logs, {work}).findings.at(0).is_note) << "another bug has lost it";
 }
 
 TEST_F(JudgeWorkTest, ACommitInAnOutageFollowsATimeoutOrADrop) {
