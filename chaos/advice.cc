@@ -152,7 +152,8 @@ constexpr std::string_view kGeneralAdvice[] = {
     "(Kafka Streams: processing.guarantee=exactly_once_v2), or make the update idempotent",
     "acknowledge a record only after its result is stored, and release it if that fails; with "
     "implicit acknowledgement, the next poll or commit accepts all records of the previous poll",
-    "no broker got these results. Either the library gave up during the fault, which only the "
+    "no broker acknowledged these results. Either the library gave up during the fault, which only "
+    "the "
     "delivery result of each record shows (a flush does not), or the application dropped the "
     "inputs, "
     "for example as too late",

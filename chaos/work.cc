@@ -401,14 +401,11 @@ class WorkJudge {
     }
     if (unanswered_) return Remedy::kAllReplicas;
     if (group_->in_transactions) return Remedy::kRewind;
-    const bool was_rejected =
-        sent != nullptr ? sent->sendings.back().rejected : RejectionBefore(committed).has_value();
-    if (!was_rejected && WasCommittedInOutage(evidence_, committed)) return Remedy::kNeverSent;
     const Sending* const last = sent != nullptr ? &sent->sendings.back() : nullptr;
-    if (last != nullptr)
-      return last->rejected && last->ended <= committed ? Remedy::kCheckDelivery
-                                                        : Remedy::kCommitLater;
-    return was_rejected ? Remedy::kCheckDelivery : Remedy::kCommitLater;
+    const bool was_rejected = last != nullptr ? last->rejected && last->ended <= committed
+                                              : RejectionBefore(committed).has_value();
+    if (was_rejected) return Remedy::kCheckDelivery;
+    return WasCommittedInOutage(evidence_, committed) ? Remedy::kNeverSent : Remedy::kCommitLater;
   }
 
   // In a transaction only its end promises anything.
