@@ -32,6 +32,8 @@ from harness.relay import RelayedCluster
 from harness.wait import eventually
 
 pytestmark = pytest.mark.slow
+KAFKAS = [pytest.param(version, marks=pytest.mark.kafka_peer)
+          for version in ("3.3.2", "3.9.1", "4.4.0")]
 TOLERANCE_S = 0.2
 # Fewer partitions to move and to recover, on a small machine.
 SMALL = {"offsets.topic.num.partitions": 6, "transaction.state.log.num.partitions": 6}
@@ -52,16 +54,18 @@ class StockProducer:
     """librdkafka writes to the test's own partitions, and measures gaps as the test defines them.
 
     By default its pauses grow to seconds, and it looks for a new leader only once a second. With
-    short pauses, it measures the cluster and not its own timers.
+    short pauses, it measures the cluster and not its own timers. Each partition has its own
+    producer: otherwise a hundred metadata requests queue up behind a stalled write, and delay the
+    first write to a new leader on the same connection by up to two seconds.
     """
 
     def __init__(self, bootstrap, topic):
         self.topic, self.gaps, self.last = topic, [], {}
-        self.producer = Producer({
+        self.producers = [Producer({
             "bootstrap.servers": bootstrap, "enable.idempotence": True, "linger.ms": 0,
             "retry.backoff.ms": 50, "retry.backoff.max.ms": 50, "reconnect.backoff.ms": 50,
             "reconnect.backoff.max.ms": 50, "topic.metadata.refresh.interval.ms": 100,
-            "metadata.max.age.ms": 900_000, "log_level": 0})
+            "metadata.max.age.ms": 900_000, "log_level": 0}) for _ in range(3)]
         self.stopping = threading.Event()
         self.thread = threading.Thread(target=self._write)
 
@@ -75,12 +79,11 @@ class StockProducer:
 
     def _write(self):
         while not self.stopping.is_set():
-            for partition in range(3):
-                self.producer.produce(self.topic, str(time.time()), partition=partition,
-                                      on_delivery=self._note)
-            due = time.time() + 0.02
-            while (left := due - time.time()) > 0:
-                self.producer.poll(left)
+            for partition, producer in enumerate(self.producers):
+                producer.produce(self.topic, str(time.time()), partition=partition,
+                                 on_delivery=self._note)
+                producer.poll(0)
+            self.stopping.wait(0.02)
 
     def __enter__(self):
         self.thread.start()
@@ -91,23 +94,19 @@ class StockProducer:
     def __exit__(self, *_):
         self.stopping.set()
         self.thread.join()
-        assert self.producer.flush(PATIENCE) == 0
+        assert [producer.flush(PATIENCE) for producer in self.producers] == [0] * 3
 
 
-@pytest.mark.parametrize("version, number, down_seconds", [
-    *(pytest.param(version, number, 0.5, id=f"{version}-{name}",
-                   marks=() if version == "quorate" else pytest.mark.kafka_peer)
-      for version in ("quorate", "3.3.2", "3.9.1", "4.4.0")
-      for name, number in (("stop", signal.SIGTERM), ("kill", signal.SIGKILL))),
-    pytest.param("3.3.2", signal.SIGKILL, 13, id="3.3.2-late", marks=pytest.mark.kafka_peer)])
-def test_a_rolling_restart_passes_with_the_gaps_of_a_stock_producer(version, number, down_seconds):
+@pytest.mark.parametrize("version", ["quorate", *KAFKAS])
+@pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGKILL], ids=["stop", "kill"])
+def test_a_rolling_restart_passes_with_the_gaps_of_a_stock_producer(version, number):
     with three_nodes(version) as cluster:
         controllers = ",".join(node.controller_address for node in cluster.nodes)
         named = () if version == "quorate" else ("--bootstrap-controller", controllers)
         with Verified(cluster.bootstrap, *named) as run, contextlib.ExitStack() as stack:
             stock = [stack.enter_context(StockProducer(cluster.bootstrap, run.topic))
                      for _ in range(3)]
-            times = restart_each(cluster, run.topic, number, down_seconds, calm_seconds=3)
+            times = restart_each(cluster, run.topic, number, calm_seconds=3)
     for gap in run.report["gaps"]:
         print(gap["time"], gap["kind"], gap["duration_ms"], gap["partitions"], gap["text"],
               gap["errors"], gap["metadata_offset"])
@@ -134,12 +133,7 @@ def test_a_rolling_restart_passes_with_the_gaps_of_a_stock_producer(version, num
               *(f"{one:.2f}" for one in theirs))
         # A producer that asks the restarting broker for metadata waits for it, by chance.
         differences.append(ours - min(theirs))
-    assert max(differences) <= TOLERANCE_S
-    # A Kafka 3.3 broker that restarts within its old session accepts connections without
-    # responding. When it is fenced, librdkafka drops that connection together with the new leader
-    # that it has just learned, and has to ask again. Only the elections bound these gaps below.
-    loses_leader = (version, number) == ("3.3.2", signal.SIGKILL) and down_seconds < 9
-    assert loses_leader or min(differences) >= -TOLERANCE_S
+    assert max(map(abs, differences)) <= TOLERANCE_S
 
 
 def values_of(bootstrap, topic, partition):

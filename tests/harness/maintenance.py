@@ -42,7 +42,7 @@ class Verified:
 
     def check_passed(self):
         summary = {key: self.report[key] for key in ("violations", "inconclusive", "not_checked")}
-        assert (self.code, summary) == (0, dict.fromkeys(summary, [])), self.said
+        assert (self.code, summary) == (0, dict.fromkeys(summary, [])), (summary, self.said)
         assert self.report["kept_topics"] == []
 
 
