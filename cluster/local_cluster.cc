@@ -315,6 +315,7 @@ absl::Status LocalCluster::Start() {
 
 absl::Status LocalCluster::StartNode(LocalNode& node) {
   node.wanted = true;
+  node.is_killed = false;
   node.started = SteadyClock::now();
   return node.process->Start();
 }
@@ -374,7 +375,9 @@ std::vector<std::string> LocalCluster::Supervise() {
 
 void LocalCluster::Kill(NodeId id) {
   for (LocalNode& node : nodes_) {
-    if (node.id == id) node.process->Signal(SIGKILL);
+    if (node.id != id) continue;
+    node.is_killed = true;
+    node.process->Signal(SIGKILL);
   }
 }
 
@@ -430,7 +433,8 @@ absl::Status LocalCluster::Signal(LocalNode& node, std::string_view order) {
     node.ordered = process.running();
     node.held = order == "halt" || order == "stop";
     node.paused = false;
-    process.Signal(order == "kill" || order == "halt" ? SIGKILL : SIGTERM);
+    node.is_killed |= order == "kill" || order == "halt";
+    process.Signal(node.is_killed ? SIGKILL : SIGTERM);
     process.Signal(SIGCONT);  // one that stands still does not hear the other
   } else {
     return absl::InvalidArgumentError(
@@ -457,7 +461,7 @@ std::vector<std::string> LocalCluster::Stop(int timeout_ms) {
     const auto left =
         std::chrono::duration_cast<milliseconds>(deadline - SteadyClock::now()).count();
     const std::string how = node.process->WaitOrKill(static_cast<int>(std::max<int64_t>(left, 0)));
-    if (how != "exited with 0") {
+    if (how != "exited with 0" && !node.is_killed) {
       problems.push_back(absl::StrFormat("node %d %s", node.id.value(), how));
     }
   }

@@ -79,6 +79,7 @@ struct LocalNode {
   int64_t resets = 0;                       // of its links so far
   std::unique_ptr<ChaosSwitches> switches;  // null without LocalClusterOptions::chaos
   bool ordered = false;                     // its next death is nobody's fault
+  bool is_killed = false;                   // its latest process has got SIGKILL from here
   bool gave_up = false;                     // died too often
 };
 

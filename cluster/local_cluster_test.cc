@@ -214,6 +214,13 @@ TEST_F(RunningClusterTest, RestartsANodeThatDied) {
   EXPECT_NE(PidOf(2), before);
 }
 
+TEST_F(RunningClusterTest, ANodeThatItHasJustKilledIsNoProblemOfTheShutdown) {
+  options.nodes = 1;
+  Start();
+  cluster->Kill(NodeId(1));
+  EXPECT_TRUE(cluster->Stop(/*timeout_ms=*/10'000).empty());
+}
+
 TEST_F(RunningClusterTest, RestartsNothingIfThatIsOff) {
   options.restart = false;
   options.nodes = 1;
