@@ -227,15 +227,6 @@ CheckResults CheckNodes(BrokerClients& all, const MetadataImage& image, bool has
   CheckResults out;
   out.causes = HealthFindings(health, image);
   CheckMachines(clients, &out);
-  // Without a controller, the metadata still lists the brokers that are down.
-  if (has_controller && !out.missing.empty()) {
-    const std::set<int32_t> stalled = StalledBrokers(health);
-    for (WhyFinding& one : UnreachableAddresses(clients)) {
-      const int32_t id = *one.scope.brokers.begin();
-      if (!stalled.contains(id) && image.IsUnfenced(NodeId(id)))
-        out.causes.push_back(std::move(one));
-    }
-  }
   AddFindings(DifferentTokenKeys(clients), &out.findings);
   if (has_controller) {
     AddFindings(WhyHangingTransactions(clients, image, "", &out.missing), &out.findings);

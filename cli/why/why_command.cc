@@ -111,6 +111,22 @@ void AddUncleanElections(MetadataPast* past, const std::string& subject, WhyFind
   missing->push_back("earlier unclean elections: " + std::string(elections.status().message()));
 }
 
+// CheckNodes, and the advertised addresses, which only a client's machine can try.
+CheckResults CheckNodesAsClient(BrokerClients& clients, const MetadataImage& image,
+                                bool has_controller, const BrokerHealthView& health) {
+  CheckResults nodes = CheckNodes(clients, image, has_controller, health);
+  // Without a controller, the metadata still lists the brokers that are down.
+  if (!has_controller || nodes.missing.empty()) return nodes;
+  const std::set<int32_t> stalled = StalledBrokers(health);
+  ResponsiveBrokers responsive(&clients, stalled);
+  for (WhyFinding& one : UnreachableAddresses(responsive)) {
+    const int32_t id = *one.scope.brokers.begin();
+    if (!stalled.contains(id) && image.IsUnfenced(NodeId(id)))
+      nodes.causes.push_back(std::move(one));
+  }
+  return nodes;
+}
+
 // Adds what explains the findings about one topic, group or client, as `why` would show it.
 void AddCauses(const MetadataAddress& place, BrokerClients* clients, WhyFindings* findings) {
   if (std::ranges::all_of(*findings,
@@ -122,7 +138,10 @@ void AddCauses(const MetadataAddress& place, BrokerClients* clients, WhyFindings
   const bool has_controller =
       std::ranges::count(*findings, Problem::kNoController, &WhyFinding::problem) == 0;
   const CheckResults nodes =
-      clients == nullptr ? CheckResults() : CheckNodes(*clients, troubles->image, has_controller);
+      clients == nullptr
+          ? CheckResults()
+          : CheckNodesAsClient(*clients, troubles->image, has_controller,
+                               has_controller ? ReadBrokerHealth(*clients) : BrokerHealthView());
   *findings = WithCauses(std::move(*findings), AllFindings(MetadataFindings(*troubles), nodes, {}));
 }
 
@@ -228,7 +247,7 @@ std::optional<int> WhyClusterOnce(const WhyOptions& options, const WhyFindings& 
     if (!has_controller) AddFindings(SilentLeaders(*clients, troubles->image, ""), &findings);
     // A stall that had just begun may have been reported since.
     if (has_controller && place.skipped_brokers.empty()) health = ReadBrokerHealth(*clients);
-    nodes = CheckNodes(*clients, troubles->image, has_controller, health);
+    nodes = CheckNodesAsClient(*clients, troubles->image, has_controller, health);
     ResponsiveBrokers responsive(&*clients, StalledBrokers(health));
     groups = CheckGroups(
         responsive, [](const std::string&) { return true; }, GroupScan::kFull);
