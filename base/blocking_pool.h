@@ -4,6 +4,7 @@
 // nothing: work gets what it needs by value or shared pointer, and its result is posted back.
 #pragma once
 
+#include <memory>
 #include <utility>
 
 #include "base/task.h"
@@ -27,12 +28,15 @@ class BlockingPool {
   virtual int width() const { return kUsualWidth; }
 
   // Runs `work()` on the pool, then `done(result)` on `loop`. R must be movable, not void.
+  // What `done` holds goes to `loop` whole, so it may own what only that loop may destroy.
   template <typename Work, typename Done>
   void RunThen(EventLoop* loop, Work work, Done done) {
-    Run([loop, work = std::move(work), done = std::move(done)]() mutable {
+    // Moving a lambda copies its const captures, and the copies would end on the pool's thread.
+    auto boxed = std::make_unique<Done>(std::move(done));
+    Run([loop, work = std::move(work), done = std::move(boxed)]() mutable {
       auto result = work();
       PostTo(loop, [done = std::move(done), result = std::move(result)]() mutable {
-        done(std::move(result));
+        (*done)(std::move(result));
       });
     });
   }

@@ -81,8 +81,33 @@ TYPED_TEST_P(BlockingPoolContract, RunThenNeverCompletesInsideTheCall) {
   EXPECT_TRUE(this->Eventually([&] { return done; }));
 }
 
+// Keeps work after it has run, as a thread does that is preempted before it destroys it.
+class LingeringPool : public BlockingPool {
+ public:
+  void Run(Task work) override {
+    work();
+    kept_ = std::move(work);
+  }
+
+ private:
+  Task kept_;
+};
+
+TYPED_TEST_P(BlockingPoolContract, RunThenLeavesNothingOfTheCallbackInThePool) {
+  const auto token = std::make_shared<int>(0);
+  LingeringPool pool;
+  this->world_.On(this->loop(), [&] {
+    pool.RunThen(
+        &this->loop(), [] { return 1; }, [token](int value) { *token = value; });
+  });
+  EXPECT_TRUE(this->Eventually([&] { return *token == 1; }));
+  this->world_.Settle(this->loop());
+  EXPECT_EQ(token.use_count(), 1);
+}
+
 REGISTER_TYPED_TEST_SUITE_P(BlockingPoolContract, RunsEachPieceOfWorkOnce, WorkMayQueueMoreWork,
                             WorkIsDestroyedOnceItRan, RunThenCarriesTheResultToTheLoop,
-                            RunThenNeverCompletesInsideTheCall);
+                            RunThenNeverCompletesInsideTheCall,
+                            RunThenLeavesNothingOfTheCallbackInThePool);
 
 }  // namespace quorate

@@ -121,10 +121,11 @@ void Compactor::BeginJobs() {
 }
 
 void Compactor::Run(const std::shared_ptr<Work>& work) {
-  // A plain capture would be const, so a copy would stay in the pool and might outlive all others.
   env_.pool->RunThen(
       env_.loop, [job = work->job] { return job->Run(kCompactionChunkBytes); },
-      guard_.Wrap([this, moved = work](const auto& outcome) { OnPiece(moved, outcome); }));
+      guard_.Wrap([this, work](const absl::StatusOr<CompactionJob::Outcome>& outcome) {
+        OnPiece(work, outcome);
+      }));
 }
 
 void Compactor::RunLater(const std::shared_ptr<Work>& work) {

@@ -110,7 +110,7 @@ void Scrubber::Continue() {
         absl::Status status = job.Run();
         return Piece{std::move(job), std::move(status)};
       },
-      guard_.Wrap([this, moved = partition](Piece piece) { OnRead(moved, std::move(piece)); }));
+      guard_.Wrap([this, partition](Piece piece) { OnRead(partition, std::move(piece)); }));
 }
 
 void Scrubber::OnRead(const std::shared_ptr<Partition>& partition, Piece piece) {

@@ -44,7 +44,7 @@ void TimeChecker::Next() {
           absl::Status status = check.Run();
           return Read{std::move(check), std::move(status)};
         },
-        guard_.Wrap([this, moved = partition](const Read& read) { OnRead(moved, read); }));
+        guard_.Wrap([this, partition](const Read& read) { OnRead(partition, read); }));
     return;
   }
 }
