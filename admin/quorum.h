@@ -28,6 +28,9 @@ struct QuorumReplicaView {
   int64_t last_caught_up_age_ms = -1;
 };
 
+// The role of a first voter that waits for other nodes before it formats its directories.
+inline constexpr char kUnformattedRole[] = "unformatted";
+
 // The quorum as one controller sees it.
 struct QuorumView {
   Endpoint answered_at;  // the controller that was asked; empty if it was a broker

@@ -80,7 +80,7 @@ WhyFindings NoControllerFindings(const std::vector<PolledController>& polled,
     findings.push_back(*without_votes);
   WhyFinding& first = findings.front();
   const Facts counts = {{"responding", views.size()}, {"voters", voters}};
-  const auto surveying = std::ranges::find(views, "unformatted", &QuorumView::role);
+  const auto surveying = std::ranges::find(views, kUnformattedRole, &QuorumView::role);
   // A follower may still name a leader that is gone, but not one outside the list.
   const auto has_leader = [&](const QuorumView& one) {
     return one.leader_id >= 0 && (one.leader_id == one.node_id || views.size() == voters);

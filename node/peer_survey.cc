@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "absl/strings/str_format.h"
+#include "admin/quorum.h"
 #include "base/check.h"
 #include "base/event_loop.h"
 #include "base/printable.h"
@@ -18,8 +19,6 @@ namespace {
 
 constexpr Millis kSurveyInterval{100};
 constexpr Millis kSurveyCallTimeout{2000};
-// The role in the status of a first voter that surveys. One without a list is an observer.
-constexpr char kUnformattedRole[] = "unformatted";
 
 }  // namespace
 
