@@ -38,38 +38,87 @@ WallMillis LastCommitOf(const CommitHistory& history) {
   return last;
 }
 
-}  // namespace
+// No later commit is a member's. The history has one rebalance a second at most.
+WallMillis EndOfMembers(const CommitHistory& history) {
+  return history.rebalances.empty() ? 0 : history.rebalances.back() + 1000;
+}
 
-void DropLastRewind(CommitHistory* history) {
-  constexpr WallMillis kOneRequestMs = 1000;
-  const WallMillis since = LastCommitOf(*history) - kOneRequestMs;
-  const bool is_rewind = std::ranges::any_of(history->commits, [since](const auto& one) {
-    const std::vector<PastCommit>& commits = one.second;
-    if (commits.size() < 2 || commits.back().time < since) return false;
-    const PastCommit& before = commits[commits.size() - 2];
-    return !before.is_transactional && commits.back().offset < before.offset;
+// The pace of former members says nothing about who commits now.
+CommitRhythm OutsideRhythmOf(CommitHistory history) {
+  const WallMillis since = EndOfMembers(history);
+  for (auto& [name, commits] : history.commits)
+    std::erase_if(commits, [since](const PastCommit& commit) { return commit.time <= since; });
+  std::erase_if(history.commits, [](const auto& one) { return one.second.empty(); });
+  return RhythmOf(history);
+}
+
+// Whether the last of a partition's commits is a reset. The journal omits a repetition, so its
+// entry may be older than the commit.
+bool EndsWithReset(const PartitionName& name, const std::vector<PastCommit>& commits,
+                   const OffsetChanges& changes) {
+  const int64_t offset = commits.back().offset;
+  if (commits.size() >= 2 && !commits.end()[-2].is_transactional &&
+      offset < commits.end()[-2].offset)
+    return true;
+  return std::ranges::any_of(changes, [&](const pb::NodeEvent& event) {
+    const pb::OffsetChange& change = event.offset_change();
+    return change.kind() == pb::OffsetChange::RESET && change.topic() == name.first &&
+           std::ranges::any_of(change.partitions(), [&](const auto& one) {
+             return one.index() == name.second && one.after() == offset;
+           });
   });
-  if (!is_rewind) return;
+}
+
+// Removes the commits of the last request if it is a reset, and returns whether it was.
+bool DropLastReset(const OffsetChanges& changes, CommitHistory* history) {
+  constexpr WallMillis kOneRequestMs = 1000;
+  const WallMillis since = std::max(LastCommitOf(*history) - kOneRequestMs, EndOfMembers(*history));
+  const bool is_reset = std::ranges::any_of(history->commits, [&](const auto& one) {
+    return one.second.back().time > since && EndsWithReset(one.first, one.second, changes);
+  });
+  if (!is_reset) return false;
   for (auto& [name, commits] : history->commits) {
-    if (commits.back().time >= since) commits.pop_back();
+    if (commits.back().time > since) commits.pop_back();
   }
   std::erase_if(history->commits, [](const auto& one) { return one.second.empty(); });
+  return true;
+}
+
+}  // namespace
+
+bool HasCommitsAfterMembers(const CommitHistory& history) {
+  return !history.rebalances.empty() && LastCommitOf(history) > EndOfMembers(history);
+}
+
+void DropLastResets(const OffsetChanges& changes, CommitHistory* history) {
+  constexpr size_t kMaxResetsByHand = 5;  // of one partition
+  CommitHistory without = *history;
+  while (DropLastReset(changes, &without)) {
+    const bool is_series = std::ranges::any_of(history->commits, [&](const auto& one) {
+      const auto left = without.commits.find(one.first);
+      const size_t kept = left == without.commits.end() ? 0 : left->second.size();
+      return one.second.size() - kept > kMaxResetsByHand;
+    });
+    if (is_series) return;
+  }
+  *history = std::move(without);
 }
 
 EmptyGroupState StateOfEmptyGroup(const WatchedGroup& group) {
   using enum EmptyGroupState;
   const CommitHistory& history = group.history;
-  if (group.span > 0 && PaceOf(group) == GroupPace::kGetsOn && group.before.members.empty())
+  // In a group that had members, one commit while it is watched may well be a reset.
+  if (group.span > 0 && PaceOf(group) == GroupPace::kGetsOn && group.before.members.empty() &&
+      history.rebalances.empty())
     return kCommitting;
   const WallMillis last = LastCommitOf(history);
   if (last == 0) return kAbandoned;
-  const CommitRhythm rhythm = RhythmOf(history);
   const WallMillis silence = group.now - last;
-  const bool is_outside = !group.after.is_share() &&
-                          (history.rebalances.empty() || history.rebalances.back() + 1000 < last);
-  if (!is_outside)
-    return silence <= 2 * rhythm.longest && rhythm.longest >= kWatchRoundMs ? kBetweenRuns
-                                                                            : kAbandoned;
+  if (group.after.is_share() || last <= EndOfMembers(history)) {
+    const WallMillis pause = RhythmOf(history).longest;
+    return silence <= 2 * pause && pause >= kWatchRoundMs ? kBetweenRuns : kAbandoned;
+  }
+  const CommitRhythm rhythm = OutsideRhythmOf(history);
   if (!rhythm.is_known()) return silence < rhythm.limit() ? kMayBeCommitting : kAbandoned;
   if (silence >= rhythm.limit()) return kStoppedCommitting;
   return rhythm.IsLate(silence) && silence > rhythm.longest ? kMayBeCommitting : kCommitting;
@@ -94,7 +143,7 @@ WhyFindings EmptyGroupFindings(const WatchedGroup& group,
     ExplainEmpty(events, &finding);
     return {finding};
   }
-  const CommitRhythm rhythm = RhythmOf(group.history);
+  const CommitRhythm rhythm = OutsideRhythmOf(group.history);
   finding.since = LastCommitOf(group.history);
   finding.Explain(Because::kCommitsFromOutside, {{"waiting_ms", group.now - finding.since},
                                                  {"watch_s", (rhythm.limit() / 1000) + 5}});
@@ -122,7 +171,9 @@ std::vector<std::string> EmptyGroupSummary(const WatchedGroup& group,
                       view.positions.empty() ? "it has committed nothing" : LagSummary(view))};
   const EmptyGroupState state = StateOfEmptyGroup(group);
   if (state == EmptyGroupState::kCommitting) {
-    words.emplace_back("its offsets advance: its consumers assign their own partitions");
+    words.emplace_back(
+        "a client outside the group commits its offsets, as a job does that assigns its own "
+        "partitions");
     return words;
   }
   WhyFinding last(Problem::kGroupEmpty);

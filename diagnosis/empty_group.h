@@ -10,21 +10,26 @@
 #include <vector>
 
 #include "diagnosis/finding/finding.h"
+#include "diagnosis/offset_changes.h"
 #include "diagnosis/watched_group.h"
 
 namespace quorate {
 
 enum class EmptyGroupState {
-  kCommitting,         // consumers outside the group commit at their usual pace
-  kMayBeCommitting,    // they have committed lately, too seldom to tell their pace
-  kBetweenRuns,        // it has paused about as long before
-  kStoppedCommitting,  // consumers outside the group are overdue
+  kCommitting,         // a client outside the group commits at its usual pace
+  kMayBeCommitting,    // it has committed lately, too seldom to tell its pace
+  kBetweenRuns,        // the members have paused about as long before
+  kStoppedCommitting,  // a client outside the group is overdue
   kAbandoned,          // nothing suggests that anybody consumes
 };
 
-// Removes the last commits if they move an offset back. That is an operator's reset, and no sign of
-// a consumer.
-void DropLastRewind(CommitHistory* history);
+// Whether the group had members, and somebody else has committed since they left.
+bool HasCommitsAfterMembers(const CommitHistory& history);
+
+// Removes the last commits if they are an operator's resets, which are no sign of a consumer: those
+// that move an offset back, and those that `changes` lists. A long series of them stays, because a
+// job may commit through an admin client.
+void DropLastResets(const OffsetChanges& changes, CommitHistory* history);
 
 // REQUIRES: the group has no members, and its history was read.
 EmptyGroupState StateOfEmptyGroup(const WatchedGroup& group);

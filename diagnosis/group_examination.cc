@@ -149,7 +149,11 @@ class GroupJudge {
   void JudgeEmpty(WatchedGroup* group) {
     group->now = clients_.clock().WallNow();
     if (group->after.lag() > 0) ReadHistory(clients_, &logs_, group);
-    DropLastRewind(&group->history);
+    // The journal also lists the first commit of some jobs, so it decides only after members.
+    DropLastResets(HasCommitsAfterMembers(group->history)
+                       ? ReadOffsetChanges(clients_, group->after.id, "").Take(gaps_)
+                       : OffsetChanges(),
+                   &group->history);
     const EmptyGroupState state = StateOfEmptyGroup(*group);
     if (state == EmptyGroupState::kCommitting) DropUncommittedTopics(group);
     if (how_.is_about_them) out_.summaries = EmptyGroupSummary(*group, EventsOf(*group));

@@ -194,21 +194,6 @@ TEST_F(StallVerdictTest, CommitsTellWhatAGroupWithoutMembersIs) {
   EXPECT_EQ(state(5, 5, 50), EmptyGroupState::kAbandoned);
 }
 
-TEST_F(StallVerdictTest, AResetIsNoSignOfAConsumer) {
-  group_.before.members.clear();
-  group_.after.members.clear();
-  group_.history.rebalances = {Ago(50)};
-  for (const int64_t offset : {2, 120}) {
-    group_.history.commits.clear();
-    Commits(1, 5, 50);
-    group_.history.commits[zero_].push_back({Ago(2), offset, 0});
-    group_.history.commits[one_].push_back({Ago(2), 7, 0});
-    DropLastRewind(&group_.history);
-    EXPECT_EQ(StateOfEmptyGroup(group_),
-              offset == 2 ? EmptyGroupState::kAbandoned : EmptyGroupState::kMayBeCommitting);
-  }
-}
-
 TEST_F(StallVerdictTest, TheReadingRateCoversSeveralCommits) {
   Commits(3, 1, 0);
   EXPECT_FALSE(ReadingRateOf(group_.history).has_value());

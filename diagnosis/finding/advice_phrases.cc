@@ -46,8 +46,8 @@ constexpr BecausePhrase kBecausePhrases[] = {
      "[{is_throttled:?}the brokers throttle its consumers by][{may_be_throttled:?}its consumers "
      "may be throttled by] the quota {quota}"},
     {Because::kCommitsFromOutside,
-     "its consumers assign their own partitions, and last committed {waiting_ms:span} ago[, after "
-     "usually committing within {usual_ms:span}]"},
+     "a client outside the group last committed its offsets {waiting_ms:span} ago[, after usually "
+     "committing within {usual_ms:span}]"},
     {Because::kRequestsRejected,
      "the brokers reject requests of its client, which probably keeps retrying"},
     {Because::kPartitionsOffline, "its partitions are offline"},
@@ -145,7 +145,9 @@ constexpr RemedyPhrase kRemedyPhrases[] = {
     {Remedy::kDeleteThrottledReplicas,
      "`topic alter {topic} --delete-config leader.replication.throttled.replicas --delete-config "
      "follower.replication.throttled.replicas`"},
-    {Remedy::kCheckJob, "check the job that commits as this group, unless it has finished"},
+    {Remedy::kCheckJob,
+     "check the job that commits as this group, unless it has finished; if those commits were "
+     "offset resets, start the group's consumers"},
     {Remedy::kSpreadKeys, "use keys that spread the records"},
     {Remedy::kCheckFencedBroker,
      "check its log, and its settings on its machine: `why -c server.properties`"},

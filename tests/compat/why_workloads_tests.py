@@ -124,6 +124,31 @@ def test_broken_workloads_get_their_findings(cluster):
     assert "max.poll.interval.ms" in of_group["restless"]["next"]
 
 
+def test_a_skip_in_a_stopped_group_is_not_taken_for_a_consumer(cluster):
+    def on(*command, stdin=""):
+        code, out, err = quorate(*command, "--bootstrap-server", cluster.bootstrap, stdin=stdin)
+        check(code == 0, out + err)
+
+    with consumer_habits.started(cluster, []) as run:
+        run.topic("skipped", is_fed=False)
+        on("produce", "skipped", stdin="record\n" * 50)
+        with run.consumer("skipped") as consumer:
+            for _ in range(5):
+                [record] = eventually(lambda: consumer.consume(1, 1), "no record", 60)
+                consumer.commit(record, asynchronous=False)
+        left = time.time()
+        eventually(lambda: time.time() > left + 1.1, "a commit still counts as the member's")
+        for offset in "20", "30":
+            on("group", "reset", "skipped", "--topic", "skipped", "--to-offset", offset, "--yes")
+            code, report = ask(run, "why", "group", "skipped")
+            if isinstance(cluster, KafkaCluster):  # It does not record who committed.
+                assert code == 0 and any("--watch" in note for note in report["notes"]), report
+            else:
+                kinds = [one["kind"] for one in report["findings"]]
+                assert (code, kinds) == (4, ["group-without-members"]), report
+            assert "assigns its own" not in str(report)
+
+
 def test_timestamps_in_seconds_are_named(cluster):
     with consumer_habits.started(cluster, []) as run:
         for name in "seconds", "kept":
