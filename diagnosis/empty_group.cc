@@ -52,14 +52,14 @@ CommitRhythm OutsideRhythmOf(CommitHistory history) {
   return RhythmOf(history);
 }
 
-// Whether the last of a partition's commits is a reset. The journal omits a repetition, so its
-// entry may be older than the commit.
-bool EndsWithReset(const PartitionName& name, const std::vector<PastCommit>& commits,
-                   const OffsetChanges& changes) {
-  const int64_t offset = commits.back().offset;
-  if (commits.size() >= 2 && !commits.end()[-2].is_transactional &&
-      offset < commits.end()[-2].offset)
-    return true;
+bool EndsWithRewind(const std::vector<PastCommit>& commits) {
+  if (commits.size() < 2) return false;
+  const PastCommit& before = commits[commits.size() - 2];
+  return !before.is_transactional && commits.back().offset < before.offset;
+}
+
+// The journal omits a repeated reset, so the time of an entry may be well before the commit's.
+bool ListsReset(const OffsetChanges& changes, const PartitionName& name, int64_t offset) {
   return std::ranges::any_of(changes, [&](const pb::NodeEvent& event) {
     const pb::OffsetChange& change = event.offset_change();
     return change.kind() == pb::OffsetChange::RESET && change.topic() == name.first &&
@@ -72,9 +72,12 @@ bool EndsWithReset(const PartitionName& name, const std::vector<PastCommit>& com
 // Removes the commits of the last request if it is a reset, and returns whether it was.
 bool DropLastReset(const OffsetChanges& changes, CommitHistory* history) {
   constexpr WallMillis kOneRequestMs = 1000;
-  const WallMillis since = std::max(LastCommitOf(*history) - kOneRequestMs, EndOfMembers(*history));
+  const WallMillis since = LastCommitOf(*history) - kOneRequestMs;
   const bool is_reset = std::ranges::any_of(history->commits, [&](const auto& one) {
-    return one.second.back().time > since && EndsWithReset(one.first, one.second, changes);
+    const PastCommit& last = one.second.back();
+    return last.time > since &&
+           (EndsWithRewind(one.second) ||
+            (last.time > EndOfMembers(*history) && ListsReset(changes, one.first, last.offset)));
   });
   if (!is_reset) return false;
   for (auto& [name, commits] : history->commits) {

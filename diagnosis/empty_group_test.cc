@@ -53,6 +53,12 @@ TEST_F(EmptyGroupTest, RewindsAreResetsWithoutAJournal) {
   EXPECT_EQ(Judged(), State::kAbandoned);
 }
 
+TEST_F(EmptyGroupTest, ThePauseBeforeARewindIsNoPauseBetweenRuns) {
+  Commit(9, 50);
+  group_.history.rebalances.push_back(Ago(5));  // A member came, and left without a commit.
+  EXPECT_EQ(Judged(), State::kAbandoned);
+}
+
 TEST_F(EmptyGroupTest, TheJournalTellsOfForwardResetsAndTheirRepetitions) {
   for (int i = 1; i <= 3; ++i) {
     Reset(20 - (4 * i), 100 + i);
