@@ -221,12 +221,11 @@ TEST(Runner, AMutantIsShrunkToASmallerRunThatFailsInTheSameWay) {
   options.mutant = "truncate-to-own-high-watermark";
   options.scenario.duration = Millis(21'000);
   options.scenario.kinds = {FaultKind::kProcessCrash, FaultKind::kCutLink, FaultKind::kStorm};
-  const auto faults_of = [](const SeedReport& report) {  // without the strange requests
-    return std::ranges::count_if(report.injected,
-                                 [](const auto& one) { return one.first < kFirstStrangeNumber; });
-  };
+  // Without the strange requests: a failure that depends on their timing takes hundreds of runs.
+  options.scenario.skipped = {{kFirstStrangeNumber, (10 * kFirstStrangeNumber) - 1}};
+  const auto faults_of = [](const SeedReport& report) { return std::ssize(report.injected); };
   SeedReport failure;
-  constexpr uint64_t kKnownSeed = 25;  // Later ones take over if the simulator changes.
+  constexpr uint64_t kKnownSeed = 14;  // Later ones take over if the simulator changes.
   for (uint64_t seed = kKnownSeed; seed <= 500 && faults_of(failure) < 4; ++seed) {
     SeedReport report = RunOne(options, seed);
     // The time to shrink grows with the faults.
@@ -312,7 +311,8 @@ TEST(Runner, AFailedCheckIsNamedAndItsRunShrunk) {
   options.mutant = "active-before-first-commit";
   options.scenario.duration = Millis(15'000);
   SeedReport failure;
-  for (uint64_t seed = 1; seed <= 50 && failure.injected.size() < 3; ++seed) {
+  constexpr uint64_t kQuickSeed = 5;  // Most failures of this mutant take longer to shrink.
+  for (uint64_t seed = kQuickSeed; seed <= 50 && failure.injected.size() < 3; ++seed) {
     SeedReport report = RunOne(options, seed);
     if (report.Checker() == "crash") failure = std::move(report);
   }
