@@ -348,6 +348,9 @@ def compare_running_controllers(product):
     """Another cluster id and separate quorums show without any file."""
     with Quorum(product) as quorum:
         different_cluster_ids(quorum)
+        # As a broker, the foreign node would exit when the active controller rejects it.
+        quorum.configure(3, {"process.roles": "controller",
+                             "listeners": f"CONTROLLER://{quorum.nodes[3].controller_address}"})
         for incident, kind in ((None, "cluster-id-mismatch"), (standalone_quorums, "quorum-split")):
             if incident:
                 for number in ALL:
