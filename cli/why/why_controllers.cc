@@ -16,6 +16,39 @@
 #include "diagnosis/membership_findings.h"
 
 namespace quorate {
+namespace {
+
+// Without a login or servers of the user's own, the brokers are asked as the node would ask them.
+void UseAccessOfNode(const std::string& config_file, ClientOptions* client) {
+  const auto as_node = AsNode(config_file);
+  if (!as_node.ok() || !client->access.security().file.empty() ||
+      client->access.servers() != client->default_servers)
+    return;
+  client->access = *as_node;
+  client->default_servers = as_node->servers();  // Advice must not name the nodes' own port.
+}
+
+bool HasResponse(const std::vector<PolledController>& polled) {
+  return std::ranges::any_of(polled, [](const PolledController& one) { return one.view.ok(); });
+}
+
+// A node that is starting accepts connections long before it responds.
+bool AnyBrokerResponds(const ClientOptions& client) {
+  return AdminClient::Connect(client.access, kQuickMs).ok() && UnresponsiveServers(client).empty();
+}
+
+int WhyWithActiveController(const WhyOptions& options, WhyFindings disks) {
+  WhyFindings silent = UnresponsiveServers(options.place.client);
+  if (silent.empty()) return WhyCluster(options, disks);
+  for (WhyFinding& finding : silent) {
+    finding.Explain(Because::kHasController);
+    finding.remedies = {{Remedy::kCheckServer}};
+  }
+  AddFindings(std::move(silent), &disks);
+  return Conclude(options, std::move(disks), {}, {"brokers and topics"}, "");
+}
+
+}  // namespace
 
 int WhyWithControllers(WhyOptions options, const std::string& config_file) {
   const auto given = ControllersOf({options.place.client, "", config_file});
@@ -23,10 +56,14 @@ int WhyWithControllers(WhyOptions options, const std::string& config_file) {
   const std::vector<Endpoint>& controllers = given->endpoints;
   const WhyFindings disks = ControllerDiskFindings(
       QueryControllerDisks(controllers, kDoctorReachMs, given->certificates));
+  UseAccessOfNode(config_file, &options.place.client);
   // The stalled node may be the only broker too.
   if (std::ranges::count(disks, "controller-stalled", &WhyFinding::kind) > 0)
     options.place.client.timeout_ms = std::min(options.place.client.timeout_ms, kDoctorReachMs);
   std::vector<PolledController> polled = PollDirectly(controllers, kQuickMs, given->certificates);
+  // Asked before the second poll, which then sees the controllers that have started meanwhile.
+  const bool has_broker =
+      disks.empty() && !HasResponse(polled) && AnyBrokerResponds(options.place.client);
   const auto has_leader_in = [](const PolledController& one) {
     return one.view.ok() && one.view->leader_id >= 0;
   };
@@ -40,18 +77,10 @@ int WhyWithControllers(WhyOptions options, const std::string& config_file) {
   }
   if (const auto split = SeparateQuorums(leaders))
     return Conclude(options, {*split}, {}, {"brokers and topics"}, "");
-  ClientOptions& client = options.place.client;
-  const bool has_no_login = client.access.security().file.empty();
-  if (const auto as_node = AsNode(config_file);
-      as_node.ok() && has_no_login && client.access.servers() == client.default_servers) {
-    client.access = *as_node;
-    client.default_servers = as_node->servers();  // Advice must not name the nodes' own port.
-  }
-  if (has_leader) return WhyCluster(options, disks);
-  if (std::ranges::none_of(polled, [](const auto& one) { return one.view.ok(); }) &&
-      disks.empty()) {
+  if (has_leader) return WhyWithActiveController(options, disks);
+  if (!HasResponse(polled) && disks.empty()) {
     // They may reject only this node, which the brokers would know.
-    if (AdminClient::Connect(client.access, kQuickMs).ok()) return WhyCluster(options, {});
+    if (has_broker) return WhyCluster(options, {});
     if (!options.node_findings.empty()) return Conclude(options, {}, {}, {"the controllers"}, "");
     return ReportError(
         "controllers not asked",

@@ -33,6 +33,8 @@ constexpr BecausePhrase kBecausePhrases[] = {
     {Because::kStillRuns,
      "a process responds at its address, but the controller has fenced it: it is starting, or does "
      "not reach the active controller"},
+    {Because::kHasController,
+     "a controller is active, so its process is paused, waits for a disk, or is still starting"},
     {Because::kAddressTaken, "broker {successor} has its address now"},
     {Because::kMemberEvent,
      "[{member_name} ][{is_itself:?}it ]{event}[, {event_count} times][{may_be_slow:?}, as clients "
@@ -151,6 +153,7 @@ constexpr RemedyPhrase kRemedyPhrases[] = {
     {Remedy::kSpreadKeys, "use keys that spread the records"},
     {Remedy::kCheckFencedBroker,
      "check its log, and its settings on its machine: `why -c server.properties`"},
+    {Remedy::kCheckServer, "check its process, its disk and its log"},
     {Remedy::kRestoreNodeId,
      "if its node.id was changed by mistake, change it back; if it was replaced: `broker replace "
      "{broker} --by {successor}`",
