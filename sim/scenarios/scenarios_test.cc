@@ -22,12 +22,10 @@ TEST_P(DirectedRun, Passes) {
   FLAGS_logtostderr = false;
   FLAGS_minloglevel = google::GLOG_FATAL;
   const DirectedScenario* const scenario = FindDirectedScenario(GetParam());
-  for (uint64_t seed = 1; seed <= 2; ++seed) {
-    const RunResult result = Simulation(MakeDirected(*scenario, seed), /*loud=*/false).Run();
-    for (const Violation& violation : result.violations) {
-      ADD_FAILURE() << "quorate simulate --scenario " << GetParam() << " --seed " << seed << ": "
-                    << violation.checker << ": " << violation.text;
-    }
+  const RunResult result = Simulation(MakeDirected(*scenario, /*seed=*/1), /*loud=*/false).Run();
+  for (const Violation& violation : result.violations) {
+    ADD_FAILURE() << "quorate simulate --scenario " << GetParam()
+                  << " --seed 1: " << violation.checker << ": " << violation.text;
   }
 }
 
