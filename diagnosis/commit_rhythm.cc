@@ -10,7 +10,8 @@ constexpr WallMillis kRhythmSlackMs = 5000;
 // A partition that advances by fewer records after a pause was only quiet.
 constexpr int64_t kMinRecordsOfLargeStep = 10;
 
-// Of all partitions, each once and in order.
+}  // namespace
+
 std::vector<WallMillis> CommitTimes(const CommitHistory& history) {
   std::vector<WallMillis> times;
   for (const auto& [name, commits] : history.commits) {
@@ -20,8 +21,6 @@ std::vector<WallMillis> CommitTimes(const CommitHistory& history) {
   times.erase(std::ranges::unique(times).begin(), times.end());
   return times;
 }
-
-}  // namespace
 
 CommitRhythm CommitRhythm::Of(std::vector<WallMillis> pauses) {
   if (pauses.empty()) return {};

@@ -18,6 +18,9 @@ inline constexpr WallMillis kMinStallMs = 30'000;
 // For a rhythm that is not known: two of Kafka Connect's default intervals, and some slack.
 inline constexpr WallMillis kUnknownRhythmStallMs = 125'000;
 
+// The times of the commits of all partitions, each once and in order.
+std::vector<WallMillis> CommitTimes(const CommitHistory& history);
+
 // The pauses between recent commits, or the lengths of recent transactions.
 struct CommitRhythm {
   size_t samples = 0;

@@ -8,6 +8,7 @@
 #include "diagnosis/finding/wording.h"
 #include "diagnosis/group_findings.h"
 #include "diagnosis/group_watch.h"
+#include "diagnosis/outside_commits.h"
 
 namespace quorate {
 namespace {
@@ -32,99 +33,29 @@ std::map<std::string, WallMillis> LastCommitsByTopic(const CommitHistory& histor
   return last;
 }
 
-WallMillis LastCommitOf(const CommitHistory& history) {
-  WallMillis last = 0;
-  for (const auto& [topic, time] : LastCommitsByTopic(history)) last = std::max(last, time);
-  return last;
-}
-
-// No later commit is a member's. The history has one rebalance a second at most.
-WallMillis EndOfMembers(const CommitHistory& history) {
-  return history.rebalances.empty() ? 0 : history.rebalances.back() + 1000;
-}
-
-// The pace of former members says nothing about who commits now.
-CommitRhythm OutsideRhythmOf(CommitHistory history) {
-  const WallMillis since = EndOfMembers(history);
-  for (auto& [name, commits] : history.commits)
-    std::erase_if(commits, [since](const PastCommit& commit) { return commit.time <= since; });
-  std::erase_if(history.commits, [](const auto& one) { return one.second.empty(); });
-  return RhythmOf(history);
-}
-
-bool EndsWithRewind(const std::vector<PastCommit>& commits) {
-  if (commits.size() < 2) return false;
-  const PastCommit& before = commits[commits.size() - 2];
-  return !before.is_transactional && commits.back().offset < before.offset;
-}
-
-// The journal omits a repeated reset, so the time of an entry may be well before the commit's.
-bool ListsReset(const OffsetChanges& changes, const PartitionName& name, int64_t offset) {
-  return std::ranges::any_of(changes, [&](const pb::NodeEvent& event) {
-    const pb::OffsetChange& change = event.offset_change();
-    return change.kind() == pb::OffsetChange::RESET && change.topic() == name.first &&
-           std::ranges::any_of(change.partitions(), [&](const auto& one) {
-             return one.index() == name.second && one.after() == offset;
-           });
-  });
-}
-
-// Removes the commits of the last request if it is a reset, and returns whether it was.
-bool DropLastReset(const OffsetChanges& changes, CommitHistory* history) {
-  constexpr WallMillis kOneRequestMs = 1000;
-  const WallMillis since = LastCommitOf(*history) - kOneRequestMs;
-  const bool is_reset = std::ranges::any_of(history->commits, [&](const auto& one) {
-    const PastCommit& last = one.second.back();
-    return last.time > since &&
-           (EndsWithRewind(one.second) ||
-            (last.time > EndOfMembers(*history) && ListsReset(changes, one.first, last.offset)));
-  });
-  if (!is_reset) return false;
-  for (auto& [name, commits] : history->commits) {
-    if (commits.back().time > since) commits.pop_back();
-  }
-  std::erase_if(history->commits, [](const auto& one) { return one.second.empty(); });
-  return true;
+// Whether the group has offsets from outside, and its history is too short to show their commit.
+bool MayHideCommits(const WatchedGroup& group) {
+  const WallMillis since = group.history.known_since;
+  return group.after.has_only_offsets && (since == 0 || group.now - since < kUnknownRhythmStallMs);
 }
 
 }  // namespace
 
-bool HasCommitsAfterMembers(const CommitHistory& history) {
-  return !history.rebalances.empty() && LastCommitOf(history) > EndOfMembers(history);
-}
-
-void DropLastResets(const OffsetChanges& changes, CommitHistory* history) {
-  constexpr size_t kMaxResetsByHand = 5;  // of one partition
-  CommitHistory without = *history;
-  while (DropLastReset(changes, &without)) {
-    const bool is_series = std::ranges::any_of(history->commits, [&](const auto& one) {
-      const auto left = without.commits.find(one.first);
-      const size_t kept = left == without.commits.end() ? 0 : left->second.size();
-      return one.second.size() - kept > kMaxResetsByHand;
-    });
-    if (is_series) return;
-  }
-  *history = std::move(without);
-}
-
 EmptyGroupState StateOfEmptyGroup(const WatchedGroup& group) {
   using enum EmptyGroupState;
-  const CommitHistory& history = group.history;
-  // In a group that had members, one commit while it is watched may well be a reset.
-  if (group.span > 0 && PaceOf(group) == GroupPace::kGetsOn && group.before.members.empty() &&
-      history.rebalances.empty())
-    return kCommitting;
-  const WallMillis last = LastCommitOf(history);
-  if (last == 0) return kAbandoned;
+  const WallMillis last = LastCommitOf(group.history);
+  if (last == 0) return MayHideCommits(group) ? kMayBeCommitting : kAbandoned;
   const WallMillis silence = group.now - last;
-  if (group.after.is_share() || last <= EndOfMembers(history)) {
-    const WallMillis pause = RhythmOf(history).longest;
+  const CommitHistory outside = OutsideCommitsOf(group.history);
+  if (group.after.is_share() || outside.commits.empty()) {
+    const WallMillis pause = RhythmOf(group.history).longest;
     return silence <= 2 * pause && pause >= kWatchRoundMs ? kBetweenRuns : kAbandoned;
   }
-  const CommitRhythm rhythm = OutsideRhythmOf(history);
-  if (!rhythm.is_known()) return silence < rhythm.limit() ? kMayBeCommitting : kAbandoned;
-  if (silence >= rhythm.limit()) return kStoppedCommitting;
-  return rhythm.IsLate(silence) && silence > rhythm.longest ? kMayBeCommitting : kCommitting;
+  // The pace of former members says nothing about who commits now.
+  const CommitRhythm rhythm = RhythmOf(outside);
+  if (silence >= rhythm.limit()) return rhythm.is_known() ? kStoppedCommitting : kAbandoned;
+  const bool is_late = rhythm.IsLate(silence) && silence > rhythm.longest;
+  return rhythm.is_known() && !is_late && EndsWithJob(outside) ? kCommitting : kMayBeCommitting;
 }
 
 void DropUncommittedTopics(WatchedGroup* group) {
@@ -146,10 +77,13 @@ WhyFindings EmptyGroupFindings(const WatchedGroup& group,
     ExplainEmpty(events, &finding);
     return {finding};
   }
-  const CommitRhythm rhythm = OutsideRhythmOf(group.history);
+  const CommitRhythm rhythm = RhythmOf(OutsideCommitsOf(group.history));
+  // Long enough for a job to prove itself, or to be overdue.
+  const WallMillis watch =
+      std::max<WallMillis>(rhythm.limit(), (kMaxResetsByHand + 1) * rhythm.usual);
+  finding.Explain(Because::kCommitsFromOutside, {{"watch_s", (watch / 1000) + 5}});
   finding.since = LastCommitOf(group.history);
-  finding.Explain(Because::kCommitsFromOutside, {{"waiting_ms", group.now - finding.since},
-                                                 {"watch_s", (rhythm.limit() / 1000) + 5}});
+  if (finding.since != 0) finding.evidence["waiting_ms"] = group.now - finding.since;
   if (rhythm.is_known())
     finding.evidence["usual_ms"] = std::max<WallMillis>(rhythm.usual + 500, 1000);
   finding.remedies = {{Remedy::kCheckJob}};

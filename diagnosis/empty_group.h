@@ -1,7 +1,8 @@
 // diagnosis/empty_group.h
 //
 // A group without members may be stopped, but also be a job that assigns its own partitions, as
-// Flink and Spark do, or a batch job between two runs. Its commits tell which.
+// Flink and Spark do, or a batch job between two runs. Its commits tell which
+// (outside_commits.h).
 //
 // Pure.
 #pragma once
@@ -10,26 +11,17 @@
 #include <vector>
 
 #include "diagnosis/finding/finding.h"
-#include "diagnosis/offset_changes.h"
 #include "diagnosis/watched_group.h"
 
 namespace quorate {
 
 enum class EmptyGroupState {
   kCommitting,         // a client outside the group commits at its usual pace
-  kMayBeCommitting,    // it has committed lately, too seldom to tell its pace
+  kMayBeCommitting,    // its commits are late, too few to prove a job, or not known
   kBetweenRuns,        // the members have paused about as long before
   kStoppedCommitting,  // a client outside the group is overdue
   kAbandoned,          // nothing suggests that anybody consumes
 };
-
-// Whether the group had members, and somebody else has committed since they left.
-bool HasCommitsAfterMembers(const CommitHistory& history);
-
-// Removes the last commits if they are an operator's resets, which are no sign of a consumer: those
-// that move an offset back, and those that `changes` lists. A long series of them stays, because a
-// job may commit through an admin client.
-void DropLastResets(const OffsetChanges& changes, CommitHistory* history);
 
 // REQUIRES: the group has no members, and its history was read.
 EmptyGroupState StateOfEmptyGroup(const WatchedGroup& group);

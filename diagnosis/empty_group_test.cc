@@ -2,6 +2,12 @@
 
 #include <gtest/gtest.h>
 
+#include <utility>
+
+#include "diagnosis/finding/links.h"
+#include "diagnosis/finding/wording.h"
+#include "diagnosis/outside_commits.h"
+
 namespace quorate {
 namespace {
 
@@ -36,8 +42,21 @@ class EmptyGroupTest : public ::testing::Test {
   }
   State Judged() const {
     WatchedGroup group = group_;
+    AddWatchedCommits(&group);
     DropLastResets(journal_, &group.history);
     return StateOfEmptyGroup(group);
+  }
+  void ForgetMembers() {
+    group_.history = {.known_since = Ago(86'400)};
+    group_.after.has_only_offsets = true;
+  }
+  // One more round of watching, which ends with `offset` committed.
+  void Watch(int64_t seconds, int64_t offset) {
+    GroupView view = group_.after;
+    view.positions.at({"orders", 0}).committed = offset;
+    const WallMillis since = std::exchange(group_.now, group_.now + (seconds * 1000));
+    RecordWatchedCommits(view, since, group_.now, &group_);
+    group_.after = view;
   }
 
   WatchedGroup group_;
@@ -89,8 +108,104 @@ TEST_F(EmptyGroupTest, TheMembersRhythmDoesNotMakeAJobOfOneCommit) {
 
 TEST_F(EmptyGroupTest, AJobMayTakeOverAfterAReset) {
   Reset(40, 200);
-  for (int i = 1; i <= 3; ++i) Commit(32 - (10 * i), 200 + i);
+  for (int i = 1; i <= 5; ++i) Commit(32 - (6 * i), 200 + i);
   EXPECT_EQ(Judged(), State::kCommitting);
+}
+
+TEST_F(EmptyGroupTest, AsManyCommitsAsAnOperatorMakesProveNothing) {
+  for (const bool had_members : {true, false}) {
+    if (!had_members) ForgetMembers();
+    for (int i = 1; i <= 6; ++i) {
+      Commit(14 - (2 * i), 100 + i);
+      EXPECT_EQ(Judged(), i <= 5 ? State::kMayBeCommitting : State::kCommitting) << i;
+    }
+  }
+}
+
+TEST_F(EmptyGroupTest, NoResetIsTransactional) {
+  for (int i = 1; i <= 3; ++i) Commit(32 - (10 * i), 100 + i);
+  group_.history.commits.at({"orders", 0}).back().is_transactional = true;
+  EXPECT_EQ(Judged(), State::kCommitting);
+}
+
+TEST_F(EmptyGroupTest, AJobThatStoppedProvesItselfAgain) {
+  ForgetMembers();
+  for (int i = 0; i < 20; ++i) {
+    for (const int32_t index : {0, 1}) Commit(3600 - (10 * i), i, {"orders", index});
+  }
+  EXPECT_EQ(Judged(), State::kStoppedCommitting);
+  for (int i = 1; i <= 6; ++i) {
+    Commit(14 - (2 * i), 100 + i);
+    EXPECT_EQ(Judged(), i <= 5 ? State::kMayBeCommitting : State::kCommitting) << i;
+  }
+}
+
+TEST_F(EmptyGroupTest, LongPausesThatRecurAreAJobsRhythm) {
+  for (const int commits_per_run : {1, 3, 10}) {
+    ForgetMembers();
+    for (int run = 7; run > 0; --run) {
+      for (int i = 0; i < commits_per_run; ++i) Commit((run * 3600) - i, 800 - (run * 100) + i);
+    }
+    EXPECT_EQ(Judged(), State::kCommitting) << commits_per_run;
+  }
+}
+
+TEST_F(EmptyGroupTest, TheNoteSaysHowLongAJobNeedsToProveItself) {
+  ForgetMembers();
+  for (int i = 1; i <= 3; ++i) Commit(190 - (60 * i), i);
+  WhyFindings findings = EmptyGroupFindings(group_, {});
+  const WhyFinding note = TakeUnproven(&findings).at(0);
+  EXPECT_EQ(note.problem, Problem::kGroupMayBeStopped);
+  EXPECT_EQ(note.Number("watch_s"), 365);
+}
+
+TEST_F(EmptyGroupTest, AMissingOrShortHistoryDoesNotProveThatAJobStopped) {
+  for (const WallMillis known_since : {WallMillis{0}, Ago(10)}) {
+    group_.history = {.known_since = known_since};
+    group_.after.has_only_offsets = false;
+    EXPECT_EQ(Judged(), State::kAbandoned);
+    group_.after.has_only_offsets = true;
+    EXPECT_EQ(Judged(), State::kMayBeCommitting);
+    WhyFindings findings = EmptyGroupFindings(group_, {});
+    EXPECT_TRUE(BecauseText(TakeUnproven(&findings).at(0)).starts_with("the known commits"));
+  }
+  group_.history.known_since = Ago(125);
+  EXPECT_EQ(Judged(), State::kAbandoned);
+}
+
+TEST_F(EmptyGroupTest, WatchingReplacesAMissingHistory) {
+  ForgetMembers();
+  group_.history.known_since = 0;
+  Watch(124, 100);
+  EXPECT_EQ(Judged(), State::kMayBeCommitting);
+  Watch(1, 100);
+  EXPECT_EQ(Judged(), State::kAbandoned);
+  for (int i = 1; i <= 6; ++i) {
+    Watch(3, 100 + i);
+    EXPECT_EQ(Judged(), i <= 5 ? State::kMayBeCommitting : State::kCommitting) << i;
+  }
+  Watch(30, 106);
+  EXPECT_EQ(Judged(), State::kStoppedCommitting);
+}
+
+TEST_F(EmptyGroupTest, WatchingExtendsAShortHistoryWithoutCountingACommitTwice) {
+  ForgetMembers();
+  for (int i = 1; i <= 6; ++i) {
+    Watch(60, 100 + i);
+    group_.history = {.known_since = group_.now - 10'000,
+                      .commits = {{{"orders", 0}, {{group_.now - 1000, 100 + i}}}}};
+    EXPECT_EQ(Judged(), i <= 5 ? State::kMayBeCommitting : State::kCommitting) << i;
+  }
+}
+
+TEST_F(EmptyGroupTest, ALeavingMembersCommitIsNotFromOutside) {
+  group_.history = {};
+  group_.after.members.emplace_back();
+  GroupView view = group_.before;
+  view.positions.at({"orders", 0}).committed = 110;
+  RecordWatchedCommits(view, Ago(3), kTestNow, &group_);
+  group_.after = view;
+  EXPECT_EQ(Judged(), State::kAbandoned);
 }
 
 TEST_F(EmptyGroupTest, AJobMayCommitThroughAnAdminClient) {

@@ -15,6 +15,7 @@
 #include "diagnosis/group_progress.h"
 #include "diagnosis/group_watch.h"
 #include "diagnosis/offset_changes.h"
+#include "diagnosis/outside_commits.h"
 #include "diagnosis/quota_checks.h"
 #include "diagnosis/rebalance_checks.h"
 #include "diagnosis/reconciliation_findings.h"
@@ -149,6 +150,7 @@ class GroupJudge {
   void JudgeEmpty(WatchedGroup* group) {
     group->now = clients_.clock().WallNow();
     if (group->after.lag() > 0) ReadHistory(clients_, &logs_, group);
+    AddWatchedCommits(group);
     // The journal also lists the first commit of some jobs, so it decides only after members.
     DropLastResets(HasCommitsAfterMembers(group->history)
                        ? ReadOffsetChanges(clients_, group->after.id, "").Take(gaps_)

@@ -186,7 +186,7 @@ TEST_F(StallVerdictTest, CommitsTellWhatAGroupWithoutMembersIs) {
     Commits(count, pause, silence);
     return StateOfEmptyGroup(group_);
   };
-  EXPECT_EQ(state(5, 60, 50), EmptyGroupState::kCommitting);
+  EXPECT_EQ(state(6, 60, 50), EmptyGroupState::kCommitting);
   EXPECT_EQ(state(1, 60, 50), EmptyGroupState::kMayBeCommitting);
   EXPECT_EQ(state(5, 10, 50), EmptyGroupState::kStoppedCommitting);
   group_.history.rebalances = {Ago(50)};  // Its last member left.

@@ -34,6 +34,9 @@ struct WatchedGroup {
   std::set<PartitionName> ignored = {};  // whose stalls are not reported
   // Set if the group awaited the same target assignment throughout: how long that may take.
   std::optional<WallMillis> target_due = std::nullopt;
+  // The changes of its offsets while it was watched and had no members, each with the time of the
+  // view that showed it.
+  CommitHistory watched = {};
 
   // The rest is only gathered for a group that may have stalled.
   WallMillis now = 0;  // on the brokers' clock, if they tell it

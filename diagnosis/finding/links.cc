@@ -54,6 +54,13 @@ Stage StageOf(Problem problem) {
   return Stage::kUnrelated;
 }
 
+// What is said of a finding that is not proven.
+Problem NoteFor(const WhyFinding& finding) {
+  if (finding.problem == Problem::kGroupEmpty) return Problem::kGroupMayBeStopped;
+  return AwaitedPartitions(finding) ? Problem::kGroupMayAwaitTransaction
+                                    : Problem::kGroupMayBeStalled;
+}
+
 template <typename Range>
 bool Overlap(const Range& one, const Range& other) {
   if (one.size() > other.size()) return Overlap(other, one);
@@ -249,8 +256,7 @@ WhyFindings TakeUnproven(WhyFindings* findings) {
       proven.push_back(std::move(finding));
       continue;
     }
-    const Problem problem = AwaitedPartitions(finding) ? Problem::kGroupMayAwaitTransaction
-                                                       : Problem::kGroupMayBeStalled;
+    const Problem problem = NoteFor(finding);
     notes.emplace_back(problem, std::move(finding.scope), std::move(finding.evidence));
   }
   *findings = std::move(proven);

@@ -102,6 +102,7 @@ enum class Problem {
   kGroupCommitsNothing,
   kShareStalled,
   kGroupMayBeStalled,
+  kGroupMayBeStopped,
   kGroupMayAwaitTransaction,
   kGroupAwaitsTransaction,
   kGroupAwaitsOffsets,

@@ -393,6 +393,11 @@ constexpr ProblemPhrase kProblemPhrases[] = {
      "records "
      "{repeats:times} more]; that is too little to tell a stall from slow work or rare commits",
      "`why group {group} --watch {watch_s}s`"},
+    {Problem::kGroupMayBeStopped, "group-may-be-stalled", kWas,
+     "Group {group} has no members, and may be stopped (lag {lag})",
+     "[a client outside the group last committed {waiting_ms:span} ago; ]"
+     "the known commits cannot tell a running job from a stopped one, or from offset resets",
+     "`why group {group} --watch {watch_s}s`"},
     {Problem::kGroupMayAwaitTransaction, "group-may-await-transaction", kWas,
      "Group {group} waits on {place} (lag {lag}) for an open transaction[, {id}]",
      "[it has been open for {open_ms:span}, and times out after {timeout_ms:span}; ][earlier ones "

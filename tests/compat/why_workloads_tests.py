@@ -1,10 +1,14 @@
 """`quorate why` tells healthy applications with odd habits from broken ones, on both products."""
 import contextlib
+import itertools
 import json
 import subprocess
+import threading
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
+from confluent_kafka import TopicPartition
 
 from compat import consumer_habits
 from harness.brokers import Brokers
@@ -124,29 +128,116 @@ def test_broken_workloads_get_their_findings(cluster):
     assert "max.poll.interval.ms" in of_group["restless"]["next"]
 
 
-def test_a_skip_in_a_stopped_group_is_not_taken_for_a_consumer(cluster):
-    def on(*command, stdin=""):
-        code, out, err = quorate(*command, "--bootstrap-server", cluster.bootstrap, stdin=stdin)
-        check(code == 0, out + err)
+def on(run, *command, stdin=""):
+    code, out, err = quorate(*command, "--bootstrap-server", run.cluster.bootstrap, stdin=stdin)
+    check(code == 0, out + err)
 
+
+def fill(run, topic):
+    run.topic(topic, is_fed=False)
+    on(run, "produce", topic, stdin="record\n" * 500)
+
+
+def skip(run, group, offset):
+    on(run, "group", "reset", group, "--topic", group, "--to-offset", str(offset), "--yes")
+
+
+def commit(job, topic, *offsets):
+    """Without a leader epoch, as Flink commits."""
+    for offset in offsets:
+        job.commit(offsets=[TopicPartition(topic, 0, offset)], asynchronous=False)
+
+
+def verdict(run, group, *options):
+    """What `why group` takes a group without members for."""
+    code, report = ask(run, "why", "group", group, *options)
+    said = {"stopped": "group-without-members" in [one["kind"] for one in report["findings"]],
+            "undecided": any("--watch" in note for note in report["notes"]),
+            "job": "commits its offsets" in str(report)}
+    assert sum(said.values()) == 1 and code == (4 if said["stopped"] else 0), report
+    return max(said, key=said.get)
+
+
+def test_skips_in_a_stopped_group_are_not_taken_for_a_consumer(cluster):
     with consumer_habits.started(cluster, []) as run:
-        run.topic("skipped", is_fed=False)
-        on("produce", "skipped", stdin="record\n" * 50)
+        fill(run, "skipped")
         with run.consumer("skipped") as consumer:
             for _ in range(5):
                 [record] = eventually(lambda: consumer.consume(1, 1), "no record", 60)
                 consumer.commit(record, asynchronous=False)
         left = time.time()
         eventually(lambda: time.time() > left + 1.1, "a commit still counts as the member's")
-        for offset in "20", "30":
-            on("group", "reset", "skipped", "--topic", "skipped", "--to-offset", offset, "--yes")
-            code, report = ask(run, "why", "group", "skipped")
-            if isinstance(cluster, KafkaCluster):  # It does not record who committed.
-                assert code == 0 and any("--watch" in note for note in report["notes"]), report
-            else:
-                kinds = [one["kind"] for one in report["findings"]]
-                assert (code, kinds) == (4, ["group-without-members"]), report
-            assert "assigns its own" not in str(report)
+        expected = "undecided" if isinstance(cluster, KafkaCluster) else "stopped"
+        for offset in 20, 30, 40, 50, 60:  # Kafka does not record who committed.
+            skip(run, "skipped", offset)
+            assert verdict(run, "skipped") == expected, offset
+
+
+def test_skips_in_a_group_that_never_had_members_are_no_job(cluster):
+    with consumer_habits.started(cluster, []) as run:
+        fill(run, "seeded")
+        for offset in 20, 30, 40, 50, 60:
+            skip(run, "seeded", offset)
+            assert verdict(run, "seeded") == "undecided", offset
+        assert verdict(run, "seeded", "--watch", "2m") == "stopped"
+
+
+def test_a_skip_does_not_revive_a_job(cluster):
+    with consumer_habits.started(cluster, []) as run, run.consumer("crashed", "") as job:
+        fill(run, "crashed")
+        commit(job, "crashed", *range(1, 11))
+        eventually(lambda: verdict(run, "crashed") == "stopped", "the job seems to run", 90)
+        skip(run, "crashed", 11)
+        assert verdict(run, "crashed") == "undecided"
+        with committing(job, "crashed"):
+            eventually(lambda: verdict(run, "crashed") == "job", "the restart is missed", 60)
+
+
+@contextlib.contextmanager
+def committing(job, topic):
+    """The job commits twice a second."""
+    stopped = threading.Event()
+
+    def work():
+        for offset in itertools.takewhile(lambda _: not stopped.wait(0.5), itertools.count(100)):
+            commit(job, topic, offset)
+
+    with ThreadPoolExecutor() as pool:
+        done = pool.submit(work)
+        try:
+            yield
+        finally:
+            stopped.set()
+        done.result()
+
+
+def test_a_job_beside_busy_groups_is_not_called_stopped(cluster):
+    with consumer_habits.started(cluster, []) as run, run.consumer("rare", "") as job:
+        fill(run, "rare")
+        run.topic("wide", 100, is_fed=False)
+        commit(job, "rare", *range(1, 11))
+        for group in "abc":  # One of them shares the job's partition of __consumer_offsets.
+            with run.consumer(group, "") as busy:
+                for _ in range(201):
+                    busy.commit(offsets=[TopicPartition("wide", index, 0) for index in range(100)],
+                                asynchronous=False)
+        assert verdict(run, "rare") == "undecided"
+
+
+def test_a_job_is_judged_by_watching_if_its_history_is_denied():
+    settings = {**SETTINGS, "allow.everyone.if.no.acl.found": "true", "authorizer.class.name":
+                "org.apache.kafka.metadata.authorizer.StandardAuthorizer"}
+    with (QuorateCluster(BINARY, extra=settings) as cluster,
+          consumer_habits.started(cluster, []) as run, run.consumer("hidden", "") as job):
+        for topic in "hidden", "left":
+            fill(run, topic)
+        commit(job, "hidden", *range(1, 11))
+        on(run, "consume", "left", "--group", "left", "--from-beginning", "-n", "1")
+        on(run, "acl", "add", "boss", "all", "--topic", "__consumer_offsets")
+        assert verdict(run, "left") == "stopped"
+        assert verdict(run, "hidden") == "undecided"
+        with committing(job, "hidden"):
+            assert verdict(run, "hidden", "--watch", "1m") == "job"
 
 
 def test_timestamps_in_seconds_are_named(cluster):
