@@ -31,6 +31,7 @@ struct CommitHistory {
   std::vector<WallMillis> rebalances =
       {};                            // changes of members or assignments, one a second at most
   WallMillis max_poll_interval = 0;  // of a recent member; 0: not known
+  bool is_cut = false;               // Records from before `known_since` exist, but were not read.
 };
 
 // Adds a record of __consumer_offsets to the history of its group. Ignores what it cannot decode.

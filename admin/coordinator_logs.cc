@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "absl/strings/str_format.h"
-#include "admin/log_tail.h"
 #include "base/status_macros.h"
 #include "metadata/group_placement.h"
 #include "metadata/internal_topics.h"
@@ -11,31 +10,43 @@
 namespace quorate {
 
 const absl::StatusOr<TopicMetadata>& CoordinatorLogs::MetadataFor(const std::string& topic) {
-  if (!topics_.contains(topic)) topics_.emplace(topic, MetadataOfTopic(clients_, topic));
+  if (!topics_.contains(topic)) topics_.emplace(topic, MetadataOfTopic(*clients_, topic));
   return topics_.at(topic);
 }
 
-absl::StatusOr<WallMillis> CoordinatorLogs::Read(std::string_view topic, const std::string& key,
-                                                 Visit visit) {
+void CoordinatorLogs::BeginNextPass() {
+  if (records_ > kMaxRecords) *this = CoordinatorLogs(clients_);
+  budget_bytes_ = kBudgetBytes;
+  topics_.clear();
+  for (auto& [name, reading] : readings_) reading.status.reset();
+}
+
+absl::StatusOr<CoordinatorLogs::Reading> CoordinatorLogs::Read(std::string_view topic,
+                                                               const std::string& key,
+                                                               Visit visit) {
   const absl::StatusOr<TopicMetadata>& metadata = MetadataFor(std::string(topic));
   Q_RETURN_IF_ERROR(metadata.status());
   const auto& partitions = metadata->partitions;
   if (partitions.empty()) return absl::UnavailableError("the topic has no partitions yet");
   const PartitionName name(topic,
                            PartitionForGroup(key, static_cast<int32_t>(partitions.size())).value());
-  if (const auto known = read_.find(name); known != read_.end()) return known->second;
   const auto partition = std::ranges::find_if(
       partitions, [&name](const auto& one) { return one.partition_index == name.second; });
   if (partition == partitions.end() || partition->leader_id < 0)
     return absl::UnavailableError(absl::StrFormat("%s/%d has no leader", topic, name.second));
-  WallMillis first = 0;
-  const absl::Status read =
-      ReadLogTail(clients_.At(partition->leader_id), name, kRecordsPerPartition, &budget_bytes_,
-                  [&](const RecordBatchView& batch, const Record& record) {
-                    if (first == 0) first = record.timestamp;
-                    visit(batch, record);
-                  });
-  return read_[name] = read.ok() ? absl::StatusOr<WallMillis>(first) : read;
+  Reading& reading = readings_[name];
+  if (!reading.status) {
+    const int64_t records = kRecordsPerPartition / (budget_bytes_ > kBudgetBytes / 2 ? 1 : 10);
+    reading.status =
+        ReadLogTail(clients_->At(partition->leader_id), name, records, &reading.tail,
+                    &budget_bytes_, [&](const RecordBatchView& batch, const Record& record) {
+                      if (reading.first_time == 0) reading.first_time = record.timestamp;
+                      ++records_;
+                      visit(batch, record);
+                    });
+  }
+  Q_RETURN_IF_ERROR(*reading.status);
+  return reading;
 }
 
 absl::Status CoordinatorLogs::AddShareCommits(const GroupView& group, CommitHistory* history) {
@@ -45,11 +56,12 @@ absl::Status CoordinatorLogs::AddShareCommits(const GroupView& group, CommitHist
     const std::string key =
         absl::StrFormat("%s:%s:%d", group.id, topic->topic_id.ToString(), name.second);
     Q_ASSIGN_OR_RETURN(
-        const WallMillis since,
+        const Reading reading,
         Read(kShareStateTopic, key, [this](const RecordBatchView&, const Record& record) {
           AddShareStateRecord(record, &share_partitions_);
         }));
-    history->known_since = std::max(history->known_since, since);
+    history->known_since = std::max(history->known_since, reading.first_time);
+    history->is_cut |= reading.tail.is_cut;
     if (share_partitions_.contains(key)) history->commits[name] = share_partitions_.at(key);
   }
   return absl::OkStatus();
@@ -57,12 +69,13 @@ absl::Status CoordinatorLogs::AddShareCommits(const GroupView& group, CommitHist
 
 absl::StatusOr<CommitHistory> CoordinatorLogs::HistoryOf(const GroupView& group) {
   Q_ASSIGN_OR_RETURN(
-      const WallMillis since,
+      const Reading reading,
       Read(kOffsetsTopic, group.id, [this](const RecordBatchView& batch, const Record& record) {
         AddOffsetsRecord(record, batch.is_transactional(), &groups_);
       }));
   CommitHistory history = groups_[group.id];
-  history.known_since = since;
+  history.known_since = reading.first_time;
+  history.is_cut = reading.tail.is_cut;
   if (group.is_share()) Q_RETURN_IF_ERROR(AddShareCommits(group, &history));
   return history;
 }

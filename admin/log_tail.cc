@@ -8,13 +8,15 @@
 namespace quorate {
 
 absl::Status ReadLogTail(BrokerChannel& leader, const PartitionName& partition, int64_t max_records,
-                         int64_t* budget_bytes,
+                         LogTail* tail, int64_t* budget_bytes,
                          absl::FunctionRef<void(const RecordBatchView&, const Record&)> visit) {
   constexpr int32_t kTailFetchBytes = 1 << 20;
   constexpr size_t kMaxTailBatchBytes = 16 << 20;
   Q_ASSIGN_OR_RETURN(const int64_t begin, OffsetAt(leader, partition, kEarliest));
   Q_ASSIGN_OR_RETURN(const int64_t end, OffsetAt(leader, partition, kLatest));
-  for (int64_t offset = std::max(begin, end - max_records); offset < end;) {
+  if (tail->next < 0) *tail = {std::max(begin, end - max_records), end - max_records > begin};
+  int64_t& offset = tail->next;
+  for (offset = std::max(offset, begin); offset < end;) {
     if (*budget_bytes <= 0) return absl::ResourceExhaustedError("the logs are too large to read");
     Q_ASSIGN_OR_RETURN(
         const FetchedPartition fetched,

@@ -11,12 +11,19 @@
 
 namespace quorate {
 
-// Calls `visit` with each of the last `max_records` offsets' records, oldest first, and without
-// transaction markers. Subtracts what it reads from `budget_bytes`. Needs the ACL Read.
-// ERRORS: as FetchRecords; kResourceExhausted if the budget ends first. `visit` has then seen only
-// older records.
+// How far a partition has been read.
+struct LogTail {
+  int64_t next = -1;    // offset; -1: reading has not begun
+  bool is_cut = false;  // The log has older records than those read.
+};
+
+// Calls `visit` with the records from `tail` to the log's end, oldest first, and without
+// transaction markers. A new `tail` begins `max_records` offsets before that end. Subtracts what it
+// reads from `budget_bytes`. Needs the ACL Read. ERRORS: as FetchRecords; kResourceExhausted if the
+// budget ends first. `visit` has then seen only older records, and another call continues after
+// them.
 absl::Status ReadLogTail(BrokerChannel& leader, const PartitionName& partition, int64_t max_records,
-                         int64_t* budget_bytes,
+                         LogTail* tail, int64_t* budget_bytes,
                          absl::FunctionRef<void(const RecordBatchView&, const Record&)> visit);
 
 }  // namespace quorate

@@ -12,6 +12,10 @@ constexpr int64_t kMinRecordsOfLargeStep = 10;
 
 }  // namespace
 
+int64_t WatchSecondsFor(WallMillis time) {
+  return std::min(time + kRhythmSlackMs, kMaxWatchMs) / 1000;
+}
+
 std::vector<WallMillis> CommitTimes(const CommitHistory& history) {
   std::vector<WallMillis> times;
   for (const auto& [name, commits] : history.commits) {
@@ -26,6 +30,10 @@ CommitRhythm CommitRhythm::Of(std::vector<WallMillis> pauses) {
   if (pauses.empty()) return {};
   std::ranges::sort(pauses);
   return {pauses.size(), pauses[pauses.size() / 2], pauses.back()};
+}
+
+CommitRhythm CommitRhythm::NoFasterThan(const CommitRhythm& other) const {
+  return {samples, std::max(usual, other.usual), std::max(longest, other.longest)};
 }
 
 WallMillis CommitRhythm::limit() const {
@@ -65,10 +73,7 @@ CommitRhythm RhythmOf(const CommitHistory& history, const PartitionName& partiti
       steps.push_back(commit.time - previous);
     previous = commit.time;
   }
-  const CommitRhythm own = CommitRhythm::Of(std::move(steps));
-  rhythm.usual = std::max(rhythm.usual, own.usual);
-  rhythm.longest = std::max(rhythm.longest, own.longest);
-  return rhythm;
+  return rhythm.NoFasterThan(CommitRhythm::Of(std::move(steps)));
 }
 
 std::optional<WallMillis> LastAdvance(const CommitHistory& history, const PartitionName& partition,

@@ -17,6 +17,11 @@ namespace quorate {
 inline constexpr WallMillis kMinStallMs = 30'000;
 // For a rhythm that is not known: two of Kafka Connect's default intervals, and some slack.
 inline constexpr WallMillis kUnknownRhythmStallMs = 125'000;
+// The longest time for which groups are watched.
+inline constexpr WallMillis kMaxWatchMs = 24 * 3600 * 1000;
+
+// The value of --watch that covers `time`, with some slack.
+int64_t WatchSecondsFor(WallMillis time);
 
 // The times of the commits of all partitions, each once and in order.
 std::vector<WallMillis> CommitTimes(const CommitHistory& history);
@@ -30,6 +35,8 @@ struct CommitRhythm {
   static CommitRhythm Of(std::vector<WallMillis> pauses);
   // One pause may be chance, as between the commit after an assignment and the first regular one.
   bool is_known() const { return samples >= 2; }
+  // This rhythm, with the pauses of `other` where they are longer.
+  CommitRhythm NoFasterThan(const CommitRhythm& other) const;
   // A longer silence is a stall.
   WallMillis limit() const;
   // Whether the next commit should have come by now, although it may yet.

@@ -33,10 +33,27 @@ std::map<std::string, WallMillis> LastCommitsByTopic(const CommitHistory& histor
   return last;
 }
 
-// Whether the group has offsets from outside, and its history is too short to show their commit.
-bool MayHideCommits(const WatchedGroup& group) {
-  const WallMillis since = group.history.known_since;
-  return group.after.has_only_offsets && (since == 0 || group.now - since < kUnknownRhythmStallMs);
+// Whether the group has been silent for longer than `limit`, which no known rhythm supports. A
+// group that never had members is most likely a job, whose rarer commits a short history would
+// hide.
+bool IsSilentBeyond(const WatchedGroup& group, WallMillis limit) {
+  constexpr WallMillis kLongHistoryMs = 24 * 3600 * 1000;
+  const CommitHistory& history = group.history;
+  const bool may_hide_job = group.after.has_only_offsets && history.is_cut &&
+                            group.now - history.known_since < kLongHistoryMs;
+  return group.now - std::max(LastCommitOf(history), history.known_since) >= limit &&
+         (!may_hide_job || group.span >= limit);
+}
+
+EmptyGroupState StateWithoutCommits(const WatchedGroup& group) {
+  using enum EmptyGroupState;
+  const CommitHistory& history = group.history;
+  if (group.after.is_share() || !history.rebalances.empty()) return kAbandoned;
+  if (history.known_since == 0) {
+    const bool has_moved = group.span > 0 && PaceOf(group) == GroupPace::kGetsOn;
+    return group.after.has_only_offsets || has_moved ? kUnknown : kAbandoned;
+  }
+  return IsSilentBeyond(group, kUnknownRhythmStallMs) ? kAbandoned : kMayBeCommitting;
 }
 
 }  // namespace
@@ -44,18 +61,19 @@ bool MayHideCommits(const WatchedGroup& group) {
 EmptyGroupState StateOfEmptyGroup(const WatchedGroup& group) {
   using enum EmptyGroupState;
   const WallMillis last = LastCommitOf(group.history);
-  if (last == 0) return MayHideCommits(group) ? kMayBeCommitting : kAbandoned;
+  if (last == 0) return StateWithoutCommits(group);
   const WallMillis silence = group.now - last;
-  const CommitHistory outside = OutsideCommitsOf(group.history);
-  if (group.after.is_share() || outside.commits.empty()) {
+  const std::optional<OutsideSeries> outside = OutsideSeriesOf(group.history);
+  if (group.after.is_share() || !outside) {
     const WallMillis pause = RhythmOf(group.history).longest;
     return silence <= 2 * pause && pause >= kWatchRoundMs ? kBetweenRuns : kAbandoned;
   }
-  // The pace of former members says nothing about who commits now.
-  const CommitRhythm rhythm = RhythmOf(outside);
-  if (silence >= rhythm.limit()) return rhythm.is_known() ? kStoppedCommitting : kAbandoned;
+  const CommitRhythm& rhythm = outside->rhythm;
+  if (!rhythm.is_known())
+    return IsSilentBeyond(group, rhythm.limit()) ? kAbandoned : kMayBeCommitting;
+  if (silence >= rhythm.limit()) return kStoppedCommitting;
   const bool is_late = rhythm.IsLate(silence) && silence > rhythm.longest;
-  return rhythm.is_known() && !is_late && EndsWithJob(outside) ? kCommitting : kMayBeCommitting;
+  return outside->is_of_job && !is_late ? kCommitting : kMayBeCommitting;
 }
 
 void DropUncommittedTopics(WatchedGroup* group) {
@@ -70,18 +88,20 @@ void DropUncommittedTopics(WatchedGroup* group) {
 WhyFindings EmptyGroupFindings(const WatchedGroup& group,
                                const std::vector<pb::NodeEvent>& events) {
   const EmptyGroupState state = StateOfEmptyGroup(group);
-  if (state == EmptyGroupState::kCommitting || WaitingIn(group.after) == 0) return {};
+  if (state == EmptyGroupState::kCommitting || state == EmptyGroupState::kUnknown ||
+      WaitingIn(group.after) == 0)
+    return {};
   WhyFinding finding(Problem::kGroupEmpty, {.group = group.after.id},
                      {{"lag", WaitingIn(group.after)}});
   if (state == EmptyGroupState::kAbandoned || state == EmptyGroupState::kBetweenRuns) {
     ExplainEmpty(events, &finding);
     return {finding};
   }
-  const CommitRhythm rhythm = RhythmOf(OutsideCommitsOf(group.history));
+  const CommitRhythm rhythm = OutsideSeriesOf(group.history).value_or(OutsideSeries()).rhythm;
   // Long enough for a job to prove itself, or to be overdue.
   const WallMillis watch =
-      std::max<WallMillis>(rhythm.limit(), (kMaxResetsByHand + 1) * rhythm.usual);
-  finding.Explain(Because::kCommitsFromOutside, {{"watch_s", (watch / 1000) + 5}});
+      std::max(rhythm.limit(), (WallMillis{kMaxResetsByHand} + 1) * rhythm.longest);
+  finding.Explain(Because::kCommitsFromOutside, {{"watch_s", WatchSecondsFor(watch)}});
   finding.since = LastCommitOf(group.history);
   if (finding.since != 0) finding.evidence["waiting_ms"] = group.now - finding.since;
   if (rhythm.is_known())

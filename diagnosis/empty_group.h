@@ -17,9 +17,10 @@ namespace quorate {
 
 enum class EmptyGroupState {
   kCommitting,         // a client outside the group commits at its usual pace
-  kMayBeCommitting,    // its commits are late, too few to prove a job, or not known
+  kMayBeCommitting,    // its known commits are late, or too few to prove a job
   kBetweenRuns,        // the members have paused about as long before
   kStoppedCommitting,  // a client outside the group is overdue
+  kUnknown,            // it may be a job, and its history cannot be read
   kAbandoned,          // nothing suggests that anybody consumes
 };
 
@@ -30,7 +31,7 @@ EmptyGroupState StateOfEmptyGroup(const WatchedGroup& group);
 void DropUncommittedTopics(WatchedGroup* group);
 
 // The finding about the records that wait for such a group, with the weight kNow; none if it is
-// committing. `events`: those of the group, in order of time.
+// committing or unknown. `events`: those of the group, in order of time.
 WhyFindings EmptyGroupFindings(const WatchedGroup& group, const std::vector<pb::NodeEvent>& events);
 
 // A note if the last member left lately, and the group has committed nothing: it may have been too

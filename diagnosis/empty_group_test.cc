@@ -2,8 +2,6 @@
 
 #include <gtest/gtest.h>
 
-#include <utility>
-
 #include "diagnosis/finding/links.h"
 #include "diagnosis/finding/wording.h"
 #include "diagnosis/outside_commits.h"
@@ -42,21 +40,12 @@ class EmptyGroupTest : public ::testing::Test {
   }
   State Judged() const {
     WatchedGroup group = group_;
-    AddWatchedCommits(&group);
     DropLastResets(journal_, &group.history);
     return StateOfEmptyGroup(group);
   }
   void ForgetMembers() {
     group_.history = {.known_since = Ago(86'400)};
     group_.after.has_only_offsets = true;
-  }
-  // One more round of watching, which ends with `offset` committed.
-  void Watch(int64_t seconds, int64_t offset) {
-    GroupView view = group_.after;
-    view.positions.at({"orders", 0}).committed = offset;
-    const WallMillis since = std::exchange(group_.now, group_.now + (seconds * 1000));
-    RecordWatchedCommits(view, since, group_.now, &group_);
-    group_.after = view;
   }
 
   WatchedGroup group_;
@@ -159,58 +148,59 @@ TEST_F(EmptyGroupTest, TheNoteSaysHowLongAJobNeedsToProveItself) {
   EXPECT_EQ(note.Number("watch_s"), 365);
 }
 
-TEST_F(EmptyGroupTest, AMissingOrShortHistoryDoesNotProveThatAJobStopped) {
-  for (const WallMillis known_since : {WallMillis{0}, Ago(10)}) {
-    group_.history = {.known_since = known_since};
-    group_.after.has_only_offsets = false;
-    EXPECT_EQ(Judged(), State::kAbandoned);
-    group_.after.has_only_offsets = true;
-    EXPECT_EQ(Judged(), State::kMayBeCommitting);
-    WhyFindings findings = EmptyGroupFindings(group_, {});
-    EXPECT_TRUE(BecauseText(TakeUnproven(&findings).at(0)).starts_with("the known commits"));
-  }
+TEST_F(EmptyGroupTest, TheAdvisedWatchIsNoLongerThanWhyAccepts) {
+  ForgetMembers();
+  for (const int64_t ago : {100'000, 50'000, 1}) Commit(ago, 100);
+  EXPECT_EQ(EmptyGroupFindings(group_, {}).at(0).Number("watch_s"), 86'400);
+}
+
+TEST_F(EmptyGroupTest, AJobsOutageDoesNotDelayTheVerdictAfterAReset) {
+  ForgetMembers();
+  for (int i = 0; i < 20; ++i) Commit(50'000 - (10 * i), i);
+  Commit(124, 20);
+  EXPECT_EQ(Judged(), State::kMayBeCommitting);
+  group_.now += 1000;
+  EXPECT_EQ(Judged(), State::kAbandoned);
+}
+
+TEST_F(EmptyGroupTest, AnHourlyJobKeepsItsPaceAfterItMissedSomeRuns) {
+  ForgetMembers();
+  for (int run = 20; run > 5; --run) Commit(run * 3600, 100 - run);
+  Commit(3000, 100);
+  EXPECT_EQ(Judged(), State::kMayBeCommitting);
+}
+
+TEST_F(EmptyGroupTest, WithoutAHistoryOnlyAGroupThatHadMembersIsStopped) {
+  group_.history = {};
+  EXPECT_EQ(Judged(), State::kAbandoned);
+  group_.span = 3000;
+  ++group_.after.positions.at({"orders", 0}).committed;
+  EXPECT_EQ(Judged(), State::kUnknown);
+  group_.after = group_.before;
+  group_.after.has_only_offsets = true;
+  EXPECT_EQ(Judged(), State::kUnknown);
+  EXPECT_TRUE(EmptyGroupFindings(group_, {}).empty());
+}
+
+TEST_F(EmptyGroupTest, AShortHistoryDoesNotProveThatAGroupStopped) {
+  group_.history = {.known_since = Ago(124), .is_cut = true};
+  WhyFindings findings = EmptyGroupFindings(group_, {});
+  EXPECT_TRUE(BecauseText(TakeUnproven(&findings).at(0)).starts_with("the known commits"));
   group_.history.known_since = Ago(125);
   EXPECT_EQ(Judged(), State::kAbandoned);
 }
 
-TEST_F(EmptyGroupTest, WatchingReplacesAMissingHistory) {
+TEST_F(EmptyGroupTest, AJobWithAShortHistoryIsOnlyStoppedAfterItWasWatched) {
   ForgetMembers();
-  group_.history.known_since = 0;
-  Watch(124, 100);
+  group_.history = {.known_since = Ago(200), .is_cut = true};
   EXPECT_EQ(Judged(), State::kMayBeCommitting);
-  Watch(1, 100);
+  Commit(150, 100);
+  EXPECT_EQ(Judged(), State::kMayBeCommitting);
+  group_.span = 125'000;
   EXPECT_EQ(Judged(), State::kAbandoned);
-  for (int i = 1; i <= 6; ++i) {
-    Watch(3, 100 + i);
-    EXPECT_EQ(Judged(), i <= 5 ? State::kMayBeCommitting : State::kCommitting) << i;
-  }
-  Watch(30, 106);
-  EXPECT_EQ(Judged(), State::kStoppedCommitting);
-}
-
-TEST_F(EmptyGroupTest, WatchingExtendsAShortHistoryWithoutCountingACommitTwice) {
-  ForgetMembers();
-  for (int i = 1; i <= 6; ++i) {
-    Watch(60, 100 + i);
-    group_.history = {.known_since = group_.now - 10'000,
-                      .commits = {{{"orders", 0}, {{group_.now - 1000, 100 + i}}}}};
-    EXPECT_EQ(Judged(), i <= 5 ? State::kMayBeCommitting : State::kCommitting) << i;
-  }
-}
-
-TEST_F(EmptyGroupTest, ALeavingMembersCommitIsNotFromOutside) {
-  group_.history = {};
-  group_.after.members.emplace_back();
-  GroupView view = group_.before;
-  view.positions.at({"orders", 0}).committed = 110;
-  RecordWatchedCommits(view, Ago(3), kTestNow, &group_);
-  group_.after = view;
+  group_.span = 0;
+  group_.history.known_since = Ago(86'400);
   EXPECT_EQ(Judged(), State::kAbandoned);
-}
-
-TEST_F(EmptyGroupTest, AJobMayCommitThroughAnAdminClient) {
-  for (int i = 1; i <= 6; ++i) Reset(50 - (8 * i), 100 + i);
-  EXPECT_EQ(Judged(), State::kCommitting);
 }
 
 }  // namespace

@@ -85,8 +85,8 @@ WhyFindings LostPositions(const GroupView& view, const std::vector<ClientTrouble
 // One pass over groups that have been watched.
 class GroupJudge {
  public:
-  GroupJudge(BrokerClients* clients, const GroupExamination* how, Gaps* gaps)
-      : clients_(*clients), how_(*how), gaps_(gaps), logs_(clients) {}
+  GroupJudge(BrokerClients* clients, const GroupExamination* how, CoordinatorLogs* logs, Gaps* gaps)
+      : clients_(*clients), how_(*how), gaps_(gaps), logs_(logs) {}
 
   ExaminedGroups Judge(const std::vector<WatchedGroup>& groups) && {
     AddDeliveries(groups);
@@ -98,10 +98,11 @@ class GroupJudge {
         out_.summaries.push_back("it no longer subscribes to " +
                                  SomeOf({former.begin(), former.end()}) +
                                  ", and keeps its offsets there");
+      AddGapsOf(group);
       JudgeOffsets(std::move(group));
     }
     NameTrims(clients_, &out_.findings, gaps_);
-    AddOpenTransactions(clients_, &logs_, how_.is_about_cluster, &out_.findings, gaps_);
+    AddOpenTransactions(clients_, logs_, how_.is_about_cluster, &out_.findings, gaps_);
     return std::move(out_);
   }
 
@@ -110,6 +111,14 @@ class GroupJudge {
     static const auto& none = *new std::vector<pb::NodeEvent>();
     const auto found = how_.events.find(group.after.id);
     return found == how_.events.end() ? none : found->second;
+  }
+
+  void AddGapsOf(const WatchedGroup& group) {
+    AddGaps(group.gaps, gaps_);
+    if (!group.view_status.ok() && !absl::IsNotFound(group.view_status))
+      AddGaps({absl::StrFormat("the progress of group %s: %s", group.after.id,
+                               group.view_status.message())},
+              gaps_);
   }
 
   // The leaders of share partitions report the records that hold a group up.
@@ -138,26 +147,26 @@ class GroupJudge {
     }
     AddFindings(FindSlowRevocations(clients_, group->after).Take(gaps_), &out_.findings);
     if (auto overdue = OverdueAssignment(*group)) out_.findings.push_back(*std::move(overdue));
-    if (auto loop = CheckRestartLoop(clients_, &logs_, EventsOf(*group), group)) {
+    if (auto loop = CheckRestartLoop(clients_, logs_, EventsOf(*group), group)) {
       out_.findings.push_back(*std::move(loop));
       return true;
     }
-    const auto restless = CheckRebalances(clients_, &logs_, EventsOf(*group), group);
+    const auto restless = CheckRebalances(clients_, logs_, EventsOf(*group), group);
     if (restless) out_.findings.push_back(*restless);
     return restless && restless->weight == FindingWeight::kNow;
   }
 
   void JudgeEmpty(WatchedGroup* group) {
     group->now = clients_.clock().WallNow();
-    if (group->after.lag() > 0) ReadHistory(clients_, &logs_, group);
-    AddWatchedCommits(group);
+    if (group->after.lag() > 0) ReadHistory(clients_, logs_, group);
     // The journal also lists the first commit of some jobs, so it decides only after members.
     DropLastResets(HasCommitsAfterMembers(group->history)
                        ? ReadOffsetChanges(clients_, group->after.id, "").Take(gaps_)
                        : OffsetChanges(),
                    &group->history);
     const EmptyGroupState state = StateOfEmptyGroup(*group);
-    if (state == EmptyGroupState::kCommitting) DropUncommittedTopics(group);
+    if (state == EmptyGroupState::kCommitting || state == EmptyGroupState::kMayBeCommitting)
+      DropUncommittedTopics(group);
     if (how_.is_about_them) out_.summaries = EmptyGroupSummary(*group, EventsOf(*group));
     if (JudgeRebalances(group)) return;
     if (how_.is_about_them)
@@ -177,11 +186,11 @@ class GroupJudge {
       if (known.scope.group == group->after.id && known.weight == FindingWeight::kNow)
         group->ignored.insert(known.scope.partitions.begin(), known.scope.partitions.end());
     }
-    if (group->span > 0) ProbeStalls(clients_, &logs_, group);
+    if (group->span > 0) ProbeStalls(clients_, logs_, group);
     if (!JudgeRebalances(group) && group->span > 0) {
       WhyFindings slow = StallFindings(*group);
       if (std::ranges::all_of(slow, &WhyFinding::is_unproven))
-        AddFindings(CheckFallingBehind(clients_, &logs_, group), &slow);
+        AddFindings(CheckFallingBehind(clients_, logs_, group), &slow);
       ExplainByQuotas(clients_, group->after, &slow);
       if (slow.empty()) AddFindings(AwaitedMembers(*group), &slow);
       AddFindings(std::move(slow), &out_.findings);
@@ -226,7 +235,7 @@ class GroupJudge {
   BrokerClients& clients_;
   const GroupExamination& how_;
   Gaps* const gaps_;
-  CoordinatorLogs logs_;
+  CoordinatorLogs* const logs_;
   std::optional<std::vector<ClientTrouble>> refusals_;  // read for the first group with members
   ExaminedGroups out_;
 };
@@ -256,9 +265,9 @@ ExaminedGroups ExamineGroups(BrokerClients& clients, const GroupExamination& how
     if (how.watches && NeedsWatching(how, group, begin)) watched.push_back(&group);
   }
   Watch(clients, watched);
-  while (true) {
+  for (CoordinatorLogs logs(&clients);; logs.BeginNextPass()) {
     Gaps own_gaps;
-    ExaminedGroups out = GroupJudge(&clients, &how, &own_gaps).Judge(*groups);
+    ExaminedGroups out = GroupJudge(&clients, &how, &logs, &own_gaps).Judge(*groups);
     std::set<std::string> undecided;
     WhyFindings proven = out.findings;
     for (const WhyFinding& one : TakeUnproven(&proven)) undecided.insert(one.scope.group);

@@ -41,8 +41,7 @@ WhyFinding NewStall(const WatchedGroup& group, const PartitionName& name, Proble
     finding.evidence["offsets_partition"] = group.offsets_partition;
   if (AwaitedPartitions(finding) || problem == Problem::kGroupUnassigned) return finding;
   finding.evidence["waiting_ms"] = verdict.waiting;
-  // In whole seconds, and long enough for a verdict.
-  finding.evidence["watch_s"] = (verdict.rhythm.limit() / 1000) + 5;
+  finding.evidence["watch_s"] = WatchSecondsFor(verdict.rhythm.limit());
   if (verdict.rhythm.is_known())
     finding.evidence["usual_ms"] = std::max<WallMillis>(verdict.rhythm.usual + 500, 1000);
   if (verdict.repeats > 0) finding.evidence["repeats"] = verdict.repeats;
@@ -166,6 +165,16 @@ WhyFindings CheckFallingBehind(BrokerClients& clients, CoordinatorLogs* logs, Wa
   if (group->now == 0) ReadHistory(clients, logs, group);
   const CommitRhythm rhythm = RhythmOf(group->history);
   const std::optional<ReadingRate> reads = ReadingRateOf(group->history);
+  if (!reads && group->history.is_cut && traffic.read > 0 &&
+      traffic.read * 4 < traffic.written * 3) {
+    WhyFinding note = FallingBehind(group->after, traffic,
+                                    {{"reads", traffic.read * 1000 / group->span},
+                                     {"writes", std::llround(writes)},
+                                     {"lag", WaitingIn(group->after)},
+                                     {"watch_s", WatchSecondsFor(rhythm.limit())}});
+    note.is_unproven = true;
+    return {note};
+  }
   // Less lag than that of two commits may only be uncommitted.
   if (!reads || reads->per_second <= 0 || !is_behind_by(2 * rhythm.longest)) return {};
   // A burst may have filled the seconds in which the group was watched.

@@ -16,6 +16,7 @@ namespace quorate {
 WhyFindings StallFindings(const WatchedGroup& group);
 
 // A finding if the group has completed much less than was written, over several of its commits.
+// It is unproven if the history is too short for that.
 // REQUIRES: it was watched.
 WhyFindings CheckFallingBehind(BrokerClients& clients, CoordinatorLogs* logs, WatchedGroup* group);
 

@@ -6,7 +6,6 @@
 
 #include "admin/configs.h"
 #include "admin/topics.h"
-#include "diagnosis/outside_commits.h"
 #include "metadata/config/config_text.h"
 #include "metadata/config/group_config.h"
 
@@ -38,10 +37,8 @@ WallMillis TimeToAssign(BrokerClients& clients, const GroupView& view) {
 // `since`: a time after the previous view.
 void ViewAgain(BrokerClients& clients, WallMillis since, WatchedGroup* group) {
   const auto view = ViewGroup(clients, group->before.id).IgnoreGaps("named by the first view");
-  if (view.ok()) {
-    RecordWatchedCommits(*view, since, clients.clock().WallNow(), group);
-    AddUnassigned(clients, &(group->after = *view));
-  }
+  group->view_status = view.status();
+  if (view.ok()) AddUnassigned(clients, &(group->after = *view));
   if (!view.ok() || !AwaitsTarget(*group)) {
     group->target_due.reset();
   } else if (!group->target_due) {

@@ -4,8 +4,6 @@
 #include <utility>
 #include <vector>
 
-#include "diagnosis/commit_rhythm.h"
-
 namespace quorate {
 namespace {
 
@@ -23,6 +21,16 @@ CommitHistory CommitsBetween(CommitHistory history, WallMillis after, WallMillis
   }
   std::erase_if(history.commits, [](const auto& one) { return one.second.empty(); });
   return history;
+}
+
+// The latest time since which some partition has more commits than an operator makes; 0: none has.
+WallMillis BeginOfLongSeries(const CommitHistory& history) {
+  WallMillis begin = 0;
+  for (const auto& [name, commits] : history.commits) {
+    if (commits.size() > kMaxResetsByHand)
+      begin = std::max(begin, commits[commits.size() - kMaxResetsByHand - 1].time);
+  }
+  return begin;
 }
 
 bool EndsWithRewind(const std::vector<PastCommit>& commits) {
@@ -68,41 +76,6 @@ WallMillis LastCommitOf(const CommitHistory& history) {
   return last;
 }
 
-CommitHistory OutsideCommitsOf(CommitHistory history) {
-  const WallMillis after = EndOfMembers(history);
-  const WallMillis until = LastCommitOf(history);
-  return CommitsBetween(std::move(history), after, until);
-}
-
-void RecordWatchedCommits(const GroupView& view, WallMillis since, WallMillis now,
-                          WatchedGroup* group) {
-  CommitHistory& watched = group->watched;
-  if (!view.members.empty() || !group->after.members.empty()) return void(watched = {});
-  if (watched.known_since == 0) watched.known_since = since;
-  for (const auto& [name, position] : view.positions) {
-    const auto was = group->after.positions.find(name);
-    if (position.committed >= 0 &&
-        (was == group->after.positions.end() || was->second.committed != position.committed))
-      watched.commits[name].push_back({now, position.committed});
-  }
-}
-
-void AddWatchedCommits(WatchedGroup* group) {
-  CommitHistory& history = group->history;
-  const CommitHistory& watched = group->watched;
-  if (watched.known_since == 0) return;
-  if (history.known_since != 0 && history.known_since <= watched.known_since) return;
-  for (const auto& [name, seen] : watched.commits) {
-    const auto end = std::ranges::partition_point(seen, [&history](const PastCommit& commit) {
-      return history.known_since == 0 || commit.time < history.known_since;
-    });
-    if (end == seen.begin()) continue;
-    std::vector<PastCommit>& commits = history.commits[name];
-    commits.insert(commits.begin(), seen.begin(), end);
-  }
-  history.known_since = watched.known_since;
-}
-
 bool HasCommitsAfterMembers(const CommitHistory& history) {
   return !history.rebalances.empty() && LastCommitOf(history) > EndOfMembers(history);
 }
@@ -120,20 +93,27 @@ void DropLastResets(const OffsetChanges& changes, CommitHistory* history) {
   *history = std::move(without);
 }
 
-bool EndsWithJob(const CommitHistory& outside) {
-  const WallMillis last = LastCommitOf(outside);
-  WallMillis begin = 0;  // of the shortest last series that is too long for an operator
-  for (const auto& [name, commits] : outside.commits) {
-    if (commits.back().time == last && commits.back().is_transactional) return true;
-    if (commits.size() > kMaxResetsByHand)
-      begin = std::max(begin, commits[commits.size() - kMaxResetsByHand - 1].time);
-  }
-  if (begin == 0) return false;
-  const std::vector<WallMillis> series = CommitTimes(CommitsBetween(outside, begin - 1, last));
+std::optional<OutsideSeries> OutsideSeriesOf(const CommitHistory& history) {
+  const WallMillis last = LastCommitOf(history);
+  const CommitHistory outside = CommitsBetween(history, EndOfMembers(history), last);
+  if (outside.commits.empty()) return std::nullopt;
+  OutsideSeries series = {
+      RhythmOf(outside), std::ranges::any_of(outside.commits, [last](const auto& one) {
+        return one.second.back().time == last && one.second.back().is_transactional;
+      })};
+  const WallMillis begin = BeginOfLongSeries(outside);
+  if (begin == 0) return series;
   const WallMillis limit = RhythmOf(CommitsBetween(outside, 0, begin)).limit();
-  return std::ranges::adjacent_find(series, [limit](WallMillis earlier, WallMillis later) {
-           return later - earlier >= limit;
-         }) == series.end();
+  const std::vector<WallMillis> times = CommitTimes(CommitsBetween(outside, begin - 1, last));
+  const auto pause = std::ranges::adjacent_find(
+      times, [limit](WallMillis earlier, WallMillis later) { return later - earlier >= limit; });
+  if (pause == times.end()) {
+    series.is_of_job = true;
+  } else if (const CommitHistory earlier = CommitsBetween(outside, 0, *pause);
+             BeginOfLongSeries(earlier) != 0) {
+    series.rhythm = RhythmOf(CommitsBetween(outside, *pause, last)).NoFasterThan(RhythmOf(earlier));
+  }
+  return series;
 }
 
 }  // namespace quorate

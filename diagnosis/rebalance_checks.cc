@@ -27,12 +27,25 @@ std::vector<pb::NodeEvent> EventsOfHistory(const CommitHistory& history) {
   return events;
 }
 
-// The rebalances since the group last progressed.
+// When any partition last advanced; 0: not in the known history.
+WallMillis LastProgressOf(const WatchedGroup& group) {
+  WallMillis last = 0;
+  for (const auto& [name, position] : group.after.positions)
+    last = std::max(last, LastAdvance(group.history, name, position.committed).value_or(0));
+  return last;
+}
+
+// Progress before this time would have gone unnoticed.
+WallMillis ObservedSince(const WatchedGroup& group) {
+  if (group.history.known_since == 0) return group.now - group.span;
+  return group.history.is_cut ? std::min(group.history.known_since, group.now - group.span) : 0;
+}
+
+// The rebalances that are known to have come after the group last progressed.
 std::vector<WallMillis> FruitlessRebalances(const WatchedGroup& group,
                                             const std::vector<pb::NodeEvent>& events) {
-  WallMillis since = group.now - kRestlessMs;
-  for (const auto& [name, position] : group.after.positions)
-    since = std::max(since, LastAdvance(group.history, name, position.committed).value_or(0));
+  const WallMillis since =
+      std::max({group.now - kRestlessMs, LastProgressOf(group), ObservedSince(group)});
   std::vector<WallMillis> times;
   for (const pb::NodeEvent& event : events) {
     if (event.group().kind() == pb::GroupEvent::REBALANCED && event.time_ms() > since)
@@ -110,6 +123,7 @@ std::optional<WhyFinding> CheckRestartLoop(BrokerClients& clients, CoordinatorLo
   WatchedGroup probed = *group;
   const std::vector<PartitionName> unmoved = UnmovedSince(probed, since);
   ProbeWaitingRecords(clients, unmoved, &probed);
+  group->gaps = probed.gaps;
   std::optional<WhyFinding> finding;
   for (const PartitionName& name : unmoved) {
     const GroupPlace& position = probed.after.positions.at(name);
@@ -118,7 +132,9 @@ std::optional<WhyFinding> CheckRestartLoop(BrokerClients& clients, CoordinatorLo
     const WallMillis waiting =
         std::min(probed.now - advance, AgeOfNextRecord(probed, name, rhythm));
     const bool is_blocked = position.stable_end >= 0 && position.committed >= position.stable_end;
-    if (is_blocked || WaitingIn(position) == 0 || waiting < probed.now - since) continue;
+    if (is_blocked || WaitingIn(position) == 0 || MayLackRecords(probed, name) ||
+        waiting < probed.now - since)
+      continue;
     if (!finding) {
       finding = WhyFinding(Problem::kGroupStalled, {.group = probed.after.id});
       finding->Explain(Because::kMembersRestart,
@@ -161,7 +177,8 @@ std::optional<WhyFinding> CheckRebalances(BrokerClients& clients, CoordinatorLog
   if (clients.is_kafka()) finding = RestlessGroup(view.id, known, now, pace);
   if (finding && finding->weight == FindingWeight::kNow) NameWhyMembersLeave(*group, &*finding);
   if (!finding || is_in_vain) return finding;
-  if (clients.is_kafka() || !fruitless.empty()) return std::nullopt;
+  const bool is_unknown = LastProgressOf(*group) == 0 && ObservedSince(*group) != 0;
+  if (clients.is_kafka() || !fruitless.empty() || is_unknown) return std::nullopt;
   return RestlessUnlessRoutine(view.id, !view.epochs, events, now, GroupPace::kGetsOn);
 }
 
@@ -176,7 +193,7 @@ WhyFindings UnwatchedRebalances(const GroupLine& group, const std::vector<pb::No
 
 WhyFindings AwaitedMembers(const WatchedGroup& group) {
   constexpr char kWaits[] = "PreparingRebalance";
-  if (group.before.state != kWaits || group.after.state != kWaits ||
+  if (!group.view_status.ok() || group.before.state != kWaits || group.after.state != kWaits ||
       PaceOf(group) == GroupPace::kGetsOn)
     return {};
   return {{Problem::kGroupAwaitsMembers, {.group = group.after.id}, {{"watched_ms", group.span}}}};

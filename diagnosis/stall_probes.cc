@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "absl/strings/str_format.h"
 #include "admin/configs.h"
 #include "admin/topics.h"
 #include "admin/unread_records.h"
@@ -48,7 +49,12 @@ void ProbeRecords(BrokerChannel& leader, const PartitionName& name, WatchedGroup
   if (position.committed < 0) return;
   if (position.committed < end) {
     const auto next = NextReadableOffset(leader, name, position.committed, end);
-    if (next.ok() && *next == end) {
+    if (!next.ok()) {
+      group->evidence[name].is_unreadable = true;
+      return AddGaps({UnreadableText("the waiting records", name.first, next.status())},
+                     &group->gaps);
+    }
+    if (*next == end) {
       for (GroupView* const view : {&group->before, &group->after}) {
         view->positions.at(name).committed = end;
         view->positions.at(name).share_lag.reset();
@@ -145,8 +151,22 @@ void ProbePendingOffsets(BrokerClients& clients, const std::vector<PartitionName
 
 }  // namespace
 
+std::string UnreadableText(std::string_view what, std::string_view topic,
+                           const absl::Status& status) {
+  return absl::StrFormat(
+      "%s in %s: %s", what, topic,
+      absl::IsPermissionDenied(status) ? "this user lacks the ACL Read there" : status.message());
+}
+
 void ReadHistory(BrokerClients& clients, CoordinatorLogs* logs, WatchedGroup* group) {
-  group->history = logs->HistoryOf(group->after).value_or(CommitHistory());
+  absl::StatusOr<CommitHistory> history = logs->HistoryOf(group->after);
+  if (!history.ok()) {
+    const std::string topics = group->after.is_share()
+                                   ? absl::StrFormat("%s or %s", kOffsetsTopic, kShareStateTopic)
+                                   : std::string(kOffsetsTopic);
+    AddGaps({UnreadableText("past commits", topics, history.status())}, &group->gaps);
+  }
+  group->history = std::move(history).value_or(CommitHistory());
   group->now = clients.clock().WallNow();
 }
 

@@ -9,7 +9,11 @@
 
 namespace quorate {
 
-// Sets `now` and `history`. The history stays empty if the user may not read it.
+// The gap for evidence that could not be read: "past commits in __consumer_offsets: ...".
+std::string UnreadableText(std::string_view what, std::string_view topic,
+                           const absl::Status& status);
+
+// Sets `now` and `history`. A history that cannot be read stays empty, and adds to `gaps`.
 void ReadHistory(BrokerClients& clients, CoordinatorLogs* logs, WatchedGroup* group);
 
 // If partitions of the group stand still: reads its history and the rest of its evidence, and

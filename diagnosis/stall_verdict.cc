@@ -169,6 +169,10 @@ std::map<PartitionName, StallVerdict> JudgeStalls(const WatchedGroup& group) {
                                    return HasPassedOver(group, name, other, verdict.waiting);
                                  }));
   }
+  for (auto& [name, verdict] : verdicts) {
+    if (verdict.kind == StallVerdict::Kind::kStalled && MayLackRecords(group, name))
+      verdict.kind = StallVerdict::Kind::kUndecided;
+  }
   return verdicts;
 }
 

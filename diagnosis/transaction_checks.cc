@@ -1,11 +1,16 @@
 #include "diagnosis/transaction_checks.h"
 
 #include <algorithm>
+#include <optional>
 #include <set>
 
 #include "admin/transactions.h"
 #include "diagnosis/commit_rhythm.h"
 #include "diagnosis/finding/links.h"
+#include "diagnosis/group_watch.h"
+#include "diagnosis/stall_probes.h"
+#include "metadata/internal_topics.h"
+#include "proto/kafka/error.h"
 
 namespace quorate {
 namespace {
@@ -15,40 +20,46 @@ constexpr WallMillis kBlockingTransactionMs = 3000;
 
 enum class TransactionPace { kUsual, kUndecided, kOverdue };
 
-// By the timestamps of its records.
-bool HasWrittenLately(BrokerClients& clients, const DescribedTransaction& transaction,
-                      const FindingScope& scope) {
+// Whether the timestamps of its records show that its producer has stopped writing.
+bool HasFallenSilent(BrokerClients& clients, const DescribedTransaction& transaction,
+                     const FindingScope& scope) {
   constexpr WallMillis kLatelyWrittenMs = 60'000;
-  const WallMillis since = clients.clock().WallNow() - kLatelyWrittenMs;
+  std::optional<WallMillis> last;
   for (const auto& [id, address] : clients.brokers()) {
     const auto response = DescribeProducers(clients.At(id), scope.partitions);
     if (!response.ok()) continue;
     for (const auto& topic : response->topics) {
       for (const auto& partition : topic.partitions) {
+        if (partition.error_code == Code(kafka::KafkaError::kTopicAuthorizationFailed))
+          return false;
         for (const auto& producer : partition.active_producers) {
-          if (producer.producer_id == transaction.producer_id && producer.last_timestamp >= since)
-            return true;
+          if (producer.producer_id == transaction.producer_id)
+            last = std::max(last, std::optional(producer.last_timestamp));
         }
       }
     }
   }
-  return false;
+  return last && *last < clients.clock().WallNow() - kLatelyWrittenMs;
 }
 
 // Adds the evidence to `finding`.
 TransactionPace JudgeTransaction(BrokerClients& clients, CoordinatorLogs* logs,
-                                 const DescribedTransaction& transaction, WhyFinding* finding) {
+                                 const DescribedTransaction& transaction, WhyFinding* finding,
+                                 Gaps* gaps) {
   constexpr size_t kMaxLengths = 100;
   const WallMillis age = finding->Number("open_ms");
-  TransactionLengths lengths =
-      logs->LengthsOf(transaction.transactional_id).value_or(TransactionLengths());
+  absl::StatusOr<TransactionLengths> read = logs->LengthsOf(transaction.transactional_id);
+  if (!read.ok())
+    AddGaps({UnreadableText("past transactions", kTransactionTopic, read.status())}, gaps);
+  TransactionLengths lengths = std::move(read).value_or(TransactionLengths());
   if (lengths.size() > kMaxLengths) lengths.erase(lengths.begin(), lengths.end() - kMaxLengths);
   const CommitRhythm rhythm = CommitRhythm::Of(std::move(lengths));
-  finding->evidence["watch_s"] = ((rhythm.limit() - std::min(age, rhythm.limit())) / 1000) + 10;
+  finding->evidence["watch_s"] =
+      WatchSecondsFor(rhythm.limit() - std::min(age, rhythm.limit()) + kWatchRoundMs);
   if (rhythm.samples > 0)
     finding->evidence["usual_ms"] = std::max<WallMillis>(rhythm.usual + 500, 1000);
   if (age >= rhythm.limit() &&
-      (rhythm.is_known() || !HasWrittenLately(clients, transaction, finding->scope)))
+      (rhythm.is_known() || HasFallenSilent(clients, transaction, finding->scope)))
     return TransactionPace::kOverdue;
   const bool fits_only_one = rhythm.samples == 1 && age <= rhythm.longest + kBlockingTransactionMs;
   return rhythm.IsLate(age) && !fits_only_one ? TransactionPace::kUndecided
@@ -102,9 +113,10 @@ void AddOpenTransactions(BrokerClients& clients, CoordinatorLogs* logs, bool all
     const WallMillis age = finding.Number("open_ms");
     if (own.empty() && (!all_overdue || age < kMinStallMs || finding.scope.partitions.empty()))
       continue;
-    const TransactionPace pace = age < kBlockingTransactionMs
-                                     ? TransactionPace::kUsual
-                                     : JudgeTransaction(clients, logs, one, &finding);
+    const TransactionPace pace =
+        age < kBlockingTransactionMs
+            ? TransactionPace::kUsual
+            : JudgeTransaction(clients, logs, one, &finding, own.empty() ? &only_of_notes : gaps);
     if (pace == TransactionPace::kUsual) usual.insert(own.begin(), own.end());
     for (WhyFinding& group : *findings) {
       if (pace != TransactionPace::kUsual && !own.empty() && WaitsFor(group, finding))

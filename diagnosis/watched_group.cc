@@ -31,6 +31,14 @@ bool IsRead(const GroupView& view, const std::string& topic) {
   });
 }
 
+bool MayLackRecords(const WatchedGroup& group, const PartitionName& name) {
+  const auto evidence = group.evidence.find(name);
+  if (evidence == group.evidence.end() || !evidence->second.is_unreadable) return false;
+  const auto was = group.before.positions.find(name);
+  return was == group.before.positions.end() ||
+         was->second.end >= group.after.positions.at(name).end;
+}
+
 std::vector<PartitionName> StandingPartitions(const WatchedGroup& group) {
   std::set<std::string> topics;
   for (const GroupMemberView& member : group.after.members) {

@@ -22,6 +22,7 @@ struct PartitionEvidence {
   std::optional<BatchAtOffset> next;      // that the group has yet to complete
   std::optional<BatchAtOffset> previous;  // that it completed last
   std::optional<BatchAtOffset> newest;    // of the partition
+  bool is_unreadable = false;  // Its lag may be only transaction markers and aborted records.
   // Of its owner, on Quorate. In a share group, of the member that renewed a lock last.
   std::optional<pb::FetchPositions::Position> fetch;
 };
@@ -34,12 +35,12 @@ struct WatchedGroup {
   std::set<PartitionName> ignored = {};  // whose stalls are not reported
   // Set if the group awaited the same target assignment throughout: how long that may take.
   std::optional<WallMillis> target_due = std::nullopt;
-  // The changes of its offsets while it was watched and had no members, each with the time of the
-  // view that showed it.
-  CommitHistory watched = {};
+  // Why the latest view failed; `after` is then an earlier one.
+  absl::Status view_status = absl::OkStatus();
 
   // The rest is only gathered for a group that may have stalled.
   WallMillis now = 0;  // on the brokers' clock, if they tell it
+  Gaps gaps = {};      // the evidence that could not be read
   CommitHistory history = {};
   std::map<PartitionName, PartitionEvidence> evidence = {};
   // Stalled partitions whose offsets an open transaction has, and where those are stored; -1:
@@ -59,6 +60,10 @@ int64_t WaitingIn(const GroupView& view);
 std::string LagSummary(const GroupView& view);
 // Whether a member is assigned a partition of the topic.
 bool IsRead(const GroupView& view, const std::string& topic);
+
+// Whether the partition's lag may have no record for the group: it could not be read, and nothing
+// was written to it while the group was watched.
+bool MayLackRecords(const WatchedGroup& group, const PartitionName& name);
 
 // The partitions of the members' topics in which records waited at both moments, and none was
 // completed in between. Sorted.

@@ -10,6 +10,7 @@
 #include "cli/why/why.h"
 #include "cli/why/why_no_controller.h"
 #include "client/blocking/admin_client.h"
+#include "diagnosis/commit_rhythm.h"
 #include "metadata/config/config_text.h"
 
 namespace quorate {
@@ -23,7 +24,6 @@ void AddWatchOption(Command command, WhyOptions* options) {
 }
 
 absl::Status ParseWatch(WhyOptions* options) {
-  constexpr WallMillis kMaxWatchMs = 24 * 3600 * 1000;
   if (options->watch_text.empty()) return absl::OkStatus();
   if (!options->place.directory.empty())
     return absl::InvalidArgumentError("--watch needs a running cluster: omit the directory");

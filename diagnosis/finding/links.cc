@@ -57,6 +57,7 @@ Stage StageOf(Problem problem) {
 // What is said of a finding that is not proven.
 Problem NoteFor(const WhyFinding& finding) {
   if (finding.problem == Problem::kGroupEmpty) return Problem::kGroupMayBeStopped;
+  if (finding.problem == Problem::kGroupFallsBehind) return Problem::kGroupMayFallBehind;
   return AwaitedPartitions(finding) ? Problem::kGroupMayAwaitTransaction
                                     : Problem::kGroupMayBeStalled;
 }

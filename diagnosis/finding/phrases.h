@@ -103,6 +103,7 @@ enum class Problem {
   kShareStalled,
   kGroupMayBeStalled,
   kGroupMayBeStopped,
+  kGroupMayFallBehind,
   kGroupMayAwaitTransaction,
   kGroupAwaitsTransaction,
   kGroupAwaitsOffsets,

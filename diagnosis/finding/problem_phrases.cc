@@ -398,6 +398,11 @@ constexpr ProblemPhrase kProblemPhrases[] = {
      "[a client outside the group last committed {waiting_ms:span} ago; ]"
      "the known commits cannot tell a running job from a stopped one, or from offset resets",
      "`why group {group} --watch {watch_s}s`"},
+    {Problem::kGroupMayFallBehind, "group-may-fall-behind", kWas,
+     "Group {group} may be falling behind (lag {lag})",
+     "it read {reads} records/s while {writes}/s were written, but only some seconds of its "
+     "commits are known",
+     "`why group {group} --watch {watch_s}s`"},
     {Problem::kGroupMayAwaitTransaction, "group-may-await-transaction", kWas,
      "Group {group} waits on {place} (lag {lag}) for an open transaction[, {id}]",
      "[it has been open for {open_ms:span}, and times out after {timeout_ms:span}; ][earlier ones "

@@ -28,10 +28,22 @@ SETTINGS = {"offsets.topic.num.partitions": 3, "transaction.state.log.num.partit
 PRODUCTS = ["quorate", pytest.param("kafka", marks=pytest.mark.kafka_peer)]
 
 
+def new_cluster_of(product, settings):
+    return (KafkaCluster(extra=settings) if product == "kafka"
+            else QuorateCluster(BINARY, extra=settings))
+
+
 @pytest.fixture(params=PRODUCTS)
 def cluster(request):
-    with (KafkaCluster(extra=SETTINGS) if request.param == "kafka"
-          else QuorateCluster(BINARY, extra=SETTINGS)) as started:
+    with new_cluster_of(request.param, SETTINGS) as started:
+        yield started
+
+
+@pytest.fixture(params=PRODUCTS)
+def cluster_with_acls(request):
+    with new_cluster_of(request.param, {
+            **SETTINGS, "allow.everyone.if.no.acl.found": "true", "authorizer.class.name":
+            "org.apache.kafka.metadata.authorizer.StandardAuthorizer"}) as started:
         yield started
 
 
@@ -222,22 +234,36 @@ def test_a_job_beside_busy_groups_is_not_called_stopped(cluster):
                     busy.commit(offsets=[TopicPartition("wide", index, 0) for index in range(100)],
                                 asynchronous=False)
         assert verdict(run, "rare") == "undecided"
+        with committing(job, "rare"):
+            assert verdict(run, "rare", "--watch", "1m") == "job"
 
 
-def test_a_job_is_judged_by_watching_if_its_history_is_denied():
-    settings = {**SETTINGS, "allow.everyone.if.no.acl.found": "true", "authorizer.class.name":
-                "org.apache.kafka.metadata.authorizer.StandardAuthorizer"}
-    with (QuorateCluster(BINARY, extra=settings) as cluster,
-          consumer_habits.started(cluster, []) as run, run.consumer("hidden", "") as job):
+def test_a_denied_history_is_named_and_proves_nothing(cluster_with_acls):
+    with (consumer_habits.started(cluster_with_acls, []) as run, run.consumer("hidden", "") as job,
+          run.consumer("paid", enable_auto_commit=True) as reader):
         for topic in "hidden", "left":
             fill(run, topic)
         commit(job, "hidden", *range(1, 11))
         on(run, "consume", "left", "--group", "left", "--from-beginning", "-n", "1")
-        on(run, "acl", "add", "boss", "all", "--topic", "__consumer_offsets")
-        assert verdict(run, "left") == "stopped"
-        assert verdict(run, "hidden") == "undecided"
-        with committing(job, "hidden"):
-            assert verdict(run, "hidden", "--watch", "1m") == "job"
+        run.topic("paid", is_fed=False)
+        producer = run.transactional("checkout")
+        producer.begin_transaction()
+        producer.produce("paid", b"payment")
+        producer.flush()
+        eventually(lambda: reader.poll(0.5) is None and reader.assignment(), "no partition", 60)
+        for topic in "__consumer_offsets", "__transaction_state", "paid":
+            on(run, "acl", "add", "ANONYMOUS", "describe", "describe-configs", "--topic", topic)
+
+        def unchecked(group, *options):
+            code, report = ask(run, "why", "group", group, *options)
+            kinds = [one["kind"] for one in report["findings"] if not one["over"]]
+            return code, kinds, "\n".join(report["not_looked_at"])
+
+        denied = "past commits in __consumer_offsets: this user lacks the ACL Read there"
+        eventually(lambda: unchecked("hidden") == (5, [], denied), "the job is judged", 60)
+        assert unchecked("left") == (4, ["group-without-members"], denied)
+        code, kinds, gaps = unchecked("paid", "--watch", "130s")
+        assert (code, kinds) == (5, []) and "past transactions in __transaction_state" in gaps
 
 
 def test_timestamps_in_seconds_are_named(cluster):
