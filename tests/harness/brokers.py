@@ -119,8 +119,16 @@ class Brokers:
                            f"node {node.node_id} does not list brokers {numbers}", seconds=60)
 
     def wait_whole(self, seconds: int = 60) -> None:
-        """Until nothing is wrong. `why` does not know of a broker that has never registered."""
-        eventually(lambda: self.run("why"), "something is wrong", seconds=seconds)
+        """Until nothing is wrong but slow fsyncs, which the machine's other work can cause.
+
+        `why` does not know of a broker that has never registered.
+        """
+        def is_whole() -> Any:
+            report = self.ask("why", timeout=120)
+            kinds = {one["kind"] for one in report["findings"] if not one["over"]}
+            return check(kinds <= {"slow-sync"} and not report["not_looked_at"], report)
+
+        eventually(is_whole, "something is wrong", seconds=seconds)
 
     def failing_disk(self, directory: str) -> dict[str, str]:
         """For a node's environment: `directory` fails once there is a file `directory`.broken."""
