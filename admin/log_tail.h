@@ -19,9 +19,9 @@ struct LogTail {
 
 // Calls `visit` with the records from `tail` to the log's end, oldest first, and without
 // transaction markers. A new `tail` begins `max_records` offsets before that end. Subtracts what it
-// reads from `budget_bytes`. Needs the ACL Read. ERRORS: as FetchRecords; kResourceExhausted if the
-// budget ends first. `visit` has then seen only older records, and another call continues after
-// them.
+// reads from `budget_bytes`. Needs the ACL Read.
+// ERRORS: as FetchRecords; kResourceExhausted if the budget ends first. `visit` has then seen only
+// older records, and another call continues after them.
 absl::Status ReadLogTail(BrokerChannel& leader, const PartitionName& partition, int64_t max_records,
                          LogTail* tail, int64_t* budget_bytes,
                          absl::FunctionRef<void(const RecordBatchView&, const Record&)> visit);

@@ -3,7 +3,6 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <algorithm>
 #include <string>
 #include <vector>
 
@@ -13,6 +12,7 @@
 #include "diagnosis/group_watch.h"
 #include "diagnosis/rebalance_checks.h"
 #include "diagnosis/stall_probes.h"
+#include "proto/kafka/error.h"
 #include "proto/kafka/messages/fetch.h"
 #include "proto/kafka/messages/list_offsets.h"
 #include "proto/kafka/messages/metadata.h"
@@ -60,6 +60,7 @@ class MissingEvidenceTest : public ::testing::Test, public BrokerClients, privat
   WallMillis now_ = 1'800'000'000'000;
   bool denies_reads_ = false;
   std::vector<WallMillis> commit_times_;
+  int64_t log_start_ = 0;  // Only fetches know of it.
   WatchedGroup group_;
   CoordinatorLogs logs_{this};
 
@@ -115,8 +116,9 @@ class MissingEvidenceTest : public ::testing::Test, public BrokerClients, privat
     for (value.offset = begin; value.offset < std::ssize(commit_times_); ++value.offset)
       batch.Add(commit_times_[value.offset], key, value.ToBytes(1));
     kafka::FetchResponse response;
-    response.responses.emplace_back().partitions.emplace_back().records =
-        kafka::Records(SharedBytes::FromString(batch.Build()));
+    auto& partition = response.responses.emplace_back().partitions.emplace_back();
+    partition.records = kafka::Records(SharedBytes::FromString(batch.Build()));
+    if (begin < log_start_) partition.error_code = Code(kafka::KafkaError::kOffsetOutOfRange);
     return response;
   }
 };
@@ -186,6 +188,14 @@ TEST_F(MissingEvidenceTest, LagThatCannotBeReadMayBeATransactionMarker) {
   EXPECT_TRUE(StallFindings(group_).at(0).is_unproven);
   group_.after.positions[orders_].end = 150;
   EXPECT_FALSE(StallFindings(group_).at(0).is_unproven);
+}
+
+TEST_F(MissingEvidenceTest, RecordsThatRetentionDeletedAreNotRequested) {
+  commit_times_.assign(101, now_);
+  log_start_ = 90;
+  group_.after.positions[orders_] = {.committed = 10, .begin = 90, .end = 101};
+  ProbeWaitingRecords(*this, {orders_}, &group_);
+  EXPECT_TRUE(group_.gaps.empty());
 }
 
 TEST_F(MissingEvidenceTest, AGroupThatCannotBeViewedAgainIsAGap) {

@@ -47,8 +47,8 @@ void ProbeRecords(BrokerChannel& leader, const PartitionName& name, WatchedGroup
   GroupPlace& position = group->after.positions.at(name);
   const int64_t end = position.stable_end < 0 ? position.end : position.stable_end;
   if (position.committed < 0) return;
-  if (position.committed < end) {
-    const auto next = NextReadableOffset(leader, name, position.committed, end);
+  if (const int64_t from = std::max(position.committed, position.begin); from < end) {
+    const auto next = NextReadableOffset(leader, name, from, end);
     if (!next.ok()) {
       group->evidence[name].is_unreadable = true;
       return AddGaps({UnreadableText("the waiting records", name.first, next.status())},
