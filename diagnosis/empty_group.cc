@@ -50,8 +50,8 @@ EmptyGroupState StateWithoutCommits(const WatchedGroup& group) {
   const CommitHistory& history = group.history;
   if (group.after.is_share() || !history.rebalances.empty()) return kAbandoned;
   if (history.known_since == 0) {
-    const bool has_moved = group.span > 0 && PaceOf(group) == GroupPace::kGetsOn;
-    return group.after.has_only_offsets || has_moved ? kUnknown : kAbandoned;
+    if (group.span > 0 && PaceOf(group) == GroupPace::kGetsOn) return kUnknown;
+    return group.span >= kUnknownRhythmStallMs ? kAbandoned : kMayBeCommitting;
   }
   return IsSilentBeyond(group, kUnknownRhythmStallMs) ? kAbandoned : kMayBeCommitting;
 }

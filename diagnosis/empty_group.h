@@ -20,7 +20,7 @@ enum class EmptyGroupState {
   kMayBeCommitting,    // its known commits are late, or too few to prove a job
   kBetweenRuns,        // the members have paused about as long before
   kStoppedCommitting,  // a client outside the group is overdue
-  kUnknown,            // it may be a job, and its history cannot be read
+  kUnknown,            // it has just committed, and its history cannot be read
   kAbandoned,          // nothing suggests that anybody consumes
 };
 

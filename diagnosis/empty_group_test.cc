@@ -170,14 +170,13 @@ TEST_F(EmptyGroupTest, AnHourlyJobKeepsItsPaceAfterItMissedSomeRuns) {
   EXPECT_EQ(Judged(), State::kMayBeCommitting);
 }
 
-TEST_F(EmptyGroupTest, WithoutAHistoryOnlyAGroupThatHadMembersIsStopped) {
+TEST_F(EmptyGroupTest, WithoutAHistoryOnlyALongWatchProvesThatAGroupStopped) {
   group_.history = {};
+  group_.span = 124'000;
+  EXPECT_EQ(Judged(), State::kMayBeCommitting);
+  group_.span = 125'000;
   EXPECT_EQ(Judged(), State::kAbandoned);
-  group_.span = 3000;
   ++group_.after.positions.at({"orders", 0}).committed;
-  EXPECT_EQ(Judged(), State::kUnknown);
-  group_.after = group_.before;
-  group_.after.has_only_offsets = true;
   EXPECT_EQ(Judged(), State::kUnknown);
   EXPECT_TRUE(EmptyGroupFindings(group_, {}).empty());
 }

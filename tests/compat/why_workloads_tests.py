@@ -261,7 +261,8 @@ def test_a_denied_history_is_named_and_proves_nothing(cluster_with_acls):
 
         denied = "past commits in __consumer_offsets: this user lacks the ACL Read there"
         eventually(lambda: unchecked("hidden") == (5, [], denied), "the job is judged", 60)
-        assert unchecked("left") == (4, ["group-without-members"], denied)
+        assert unchecked("left") == (5, [], denied)  # A job may have taken over its id.
+        assert unchecked("left", "--watch", "130s") == (4, ["group-without-members"], denied)
         code, kinds, gaps = unchecked("paid", "--watch", "130s")
         assert (code, kinds) == (5, []) and "past transactions in __transaction_state" in gaps
 
