@@ -9,6 +9,7 @@ import pytest
 
 from harness import background, faults, own_network, process
 from harness.command import BINARY
+from harness.faults.loop_disk import LoopDisk
 from harness.fixture import Fixture, quick_directory
 from harness.report import Steps
 
@@ -132,6 +133,22 @@ def fixture(request):
     made = Fixture(quick_directory() if request.node.get_closest_marker("quick_disk") else None)
     yield made
     made.close()
+
+
+@pytest.fixture
+def loop_disk(fixture):
+    """Makes LoopDisks, as in `loop_disk(node.data, "xfs")`. The test needs the marker `root`."""
+    disks = []
+
+    def make(*arguments, **options):
+        disks.append(LoopDisk(*arguments, **options))
+        return disks[-1]
+
+    yield make
+    for node in fixture.nodes:
+        node.end()
+    for disk in disks:
+        disk.unmount()
 
 
 @pytest.fixture

@@ -1,4 +1,5 @@
 """All machines lose power while their write-ahead logs (WAL) have the only durable records."""
+import functools
 import os
 import pathlib
 import subprocess
@@ -8,17 +9,13 @@ import pytest
 
 from guarantees.ledger import start_cluster
 from harness import wal
-from harness.faults.power import LoopDisk, PowerSupply, StrictDisk
+from harness.faults.power import PowerSupply, StrictDisk
 from harness.keyed_load import KeyedLoad
 
 
-@pytest.fixture
-def loop_power(fixture):
-    power = PowerSupply(LoopDisk)
-    yield power
-    for node, disk in power.disks.items():
-        node.end()
-        disk.close()
+@pytest.fixture(params=["ext4", "xfs"])
+def loop_power(request, loop_disk):
+    return PowerSupply(functools.partial(loop_disk, kind=request.param))
 
 
 def reuse_wal_files(load, nodes):
@@ -66,6 +63,12 @@ def test_two_power_cuts(fixture):
 @pytest.mark.quick_disk
 def test_twenty_power_cuts(fixture, short):
     cut_power_repeatedly(fixture, PowerSupply(), 4 if short else 20)
+
+
+@pytest.mark.root
+@pytest.mark.parametrize("loop_power", ["xfs"], indirect=True)
+def test_a_power_cut_on_xfs(fixture, loop_power):
+    cut_power_repeatedly(fixture, loop_power, 1)
 
 
 @pytest.mark.slow

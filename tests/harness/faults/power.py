@@ -1,16 +1,10 @@
 """Power cuts of real processes. tests/guarantees/README.md compares the two kinds of disk."""
-import fcntl
 import os
 import pathlib
 import shutil
-import struct
-import subprocess
 
 from harness import faults
 from harness.process import pause
-
-EXT4_IOC_SHUTDOWN, WITHOUT_JOURNAL_FLUSH = 0x8004587D, 2
-LOOP_MAJOR = 7
 
 
 class StrictDisk:
@@ -46,38 +40,6 @@ class StrictDisk:
         for line in content.decode().splitlines():
             child, name = line.split(" ", 1)
             self._restore(child, target / name)
-
-
-class LoopDisk:
-    """An ext4 file system on a loop device, with the kernel's page cache. Needs root."""
-
-    env = None
-
-    def __init__(self, directory):
-        self.directory, self._image = pathlib.Path(directory), f"{directory}.ext4"
-        subprocess.run(["mkfs.ext4", "-q", "-b", "4096", "-d", directory, self._image, "1G"],
-                       check=True)
-        self._mount()
-        (self.directory / "lost+found").rmdir()
-
-    def _mount(self):
-        subprocess.run(["mount", "-o", "loop", self._image, self.directory], check=True)
-
-    def close(self):
-        subprocess.run(["umount", self.directory], check=True)
-
-    def lose_power(self):
-        """REQUIRES: the server is dead."""
-        root = os.open(self.directory, os.O_RDONLY)
-        try:
-            # The ioctl stops whichever file system has the directory.
-            if not self.directory.is_mount() or os.major(os.fstat(root).st_dev) != LOOP_MAJOR:
-                raise RuntimeError(f"no loop device is mounted at {self.directory}")
-            fcntl.ioctl(root, EXT4_IOC_SHUTDOWN, struct.pack("I", WITHOUT_JOURNAL_FLUSH))
-        finally:
-            os.close(root)
-        self.close()
-        self._mount()
 
 
 class PowerSupply:
