@@ -126,7 +126,11 @@ void FlushPlanner::AddSegments(LogState& log, FlushJob* job) {
       segment.set_dirty(false);
     }
     if (segment.index_pending()) {
+      // Retention deletes it after this flush, which must not fail for lack of space.
+      const bool is_doomed =
+          segment.end() <= log.bounds.start && std::next(it) != log.segments.end();
       for (auto& [suffix, bytes] : segment.IndexFiles()) {
+        if (is_doomed && suffix != ".txnindex") continue;
         job->contents_.push_back({segment.PathOf(suffix), std::move(bytes)});
       }
       job->sealed_.push_back(it->first);

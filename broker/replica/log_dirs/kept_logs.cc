@@ -101,7 +101,9 @@ absl::Status KeepLog(FileSystem* files, const std::string& parent, const std::st
     positions.high_watermark = std::max(positions.high_watermark, old->high_watermark);
     positions.log_start = std::max(positions.log_start, old->log_start);
   }
-  Q_RETURN_IF_ERROR(WriteKeptPositions(files, path, positions));
+  // A full disk can purge only a log that is kept. Its start marker has the log start too.
+  const absl::Status written = WriteKeptPositions(files, path, positions);
+  if (!absl::IsResourceExhausted(written)) Q_RETURN_IF_ERROR(written);
   return RenameIn(files, parent, name, KeptDirectoryName(partition));
 }
 
