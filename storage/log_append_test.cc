@@ -444,6 +444,40 @@ TEST_F(LogAppendTest, RetentionByTimeSizeAndBound) {
   EXPECT_EQ(log_->segment_count(), 1u) << "below the log start always";
 }
 
+TEST_F(LogAppendTest, RetentionFreesSpaceWhereNoNameCanBeMade) {
+  LogConfig config;
+  config.segment_bytes = 100;
+  log_->UpdateConfig(config);
+  for (int i = 0; i < 3; ++i) ASSERT_TRUE(AppendAt(*log_, BatchOf({"abc"})).ok());
+  for (const auto rejected : {MemoryFileSystem::Op::kOpenNew, MemoryFileSystem::Op::kRename}) {
+    files_.set_hook([rejected](MemoryFileSystem::Op op, const std::string&) {
+      return op == rejected ? absl::ResourceExhaustedError("full") : absl::OkStatus();
+    });
+    const auto removal = log_->DeleteOldSegments({-1, 0, Offset(3)}, 5000);
+    ASSERT_TRUE(removal.ok()) << removal.status();
+    EXPECT_TRUE(removal->Run().ok());
+    const auto names = files_.List("data/t-0");
+    EXPECT_EQ(std::ranges::count_if(*names, [](auto& one) { return one.ends_with(".deleted"); }),
+              0);
+    EXPECT_EQ(log_->segment_count(), 1u);
+  }
+  EXPECT_EQ(log_->log_start_offset(), Offset(3));
+}
+
+TEST_F(LogAppendTest, RetentionNeedsNoSpaceForTheIndexesOfTheLastSegment) {
+  ASSERT_TRUE(AppendAt(*log_, ProducerBatchOf(7, 0, 0)).ok());
+  files_.set_hook([](MemoryFileSystem::Op op, const std::string& path) {
+    return op == MemoryFileSystem::Op::kWrite && path.ends_with("index.tmp")
+               ? absl::ResourceExhaustedError("full")
+               : absl::OkStatus();
+  });
+  ASSERT_TRUE(log_->DeleteOldSegments({-1, 0, Offset(1)}, 5000).ok());
+  EXPECT_EQ(log_->segment_count(), 2u) << "the producer is in no snapshot yet";
+  ASSERT_TRUE(log_->Flush().ok());
+  ASSERT_TRUE(log_->DeleteOldSegments({-1, 0, Offset(1)}, 5000)->Run().ok());
+  EXPECT_FALSE(files_.Exists("data/t-0/00000000000000000000.log"));
+}
+
 TEST_F(LogAppendTest, FindsRecordsByTime) {
   LogConfig config;
   config.segment_bytes = 400;

@@ -103,7 +103,10 @@ absl::Status LogRetention::RenameFiles(const Segment& segment) {
   for (const char* suffix : {".txnindex", ".timeindex", ".index", ".log", ".snapshot"}) {
     const std::string path = segment.PathOf(suffix);
     if (!log_.file_system->Exists(path)) continue;
-    Q_RETURN_IF_ERROR(log_.file_system->Rename(path, path + ".deleted"));
+    const absl::Status renamed = log_.file_system->Rename(path, path + ".deleted");
+    // A full XFS disk rejects a rename, but no removal.
+    Q_RETURN_IF_ERROR(absl::IsResourceExhausted(renamed) ? log_.file_system->Remove(path)
+                                                         : renamed);
     renamed_.push_back(path + ".deleted");
   }
   log_.directories_to_sync.push_back(log_.directory);
@@ -143,11 +146,6 @@ DiskWork<absl::StatusOr<bool>> LogRetention::DeleteFirst() {
     co_return false;
   }
   if (is_active) Q_CO_RETURN_IF_ERROR(co_await log_.RollActive());
-  // What the segment says of producers lives on in the next one's snapshot, once that is written.
-  const auto snapshot = log_.snapshots.pending.find(end);
-  if (snapshot != log_.snapshots.pending.end() && !ProducerSnapshotIsEmpty(snapshot->second)) {
-    co_return false;
-  }
   if (end > log_.bounds.start) {
     if (may_decide_ && !may_decide_()) co_return false;
     (*why == Removal::kTooOld ? deleted_.too_old : deleted_.too_much) +=
@@ -156,6 +154,12 @@ DiskWork<absl::StatusOr<bool>> LogRetention::DeleteFirst() {
   }
   const Offset start = log_.bounds.start;
   Q_CO_RETURN_IF_ERROR(co_await OnDisk([&] { return log_.MoveStartMarker(start); }));
+  // What the segment says of producers lives on in the next one's snapshot, once that is written.
+  // The start is raised first, so that this flush needs no space for the segment's indexes.
+  const auto snapshot = log_.snapshots.pending.find(end);
+  if (snapshot != log_.snapshots.pending.end() && !ProducerSnapshotIsEmpty(snapshot->second)) {
+    co_return false;
+  }
   std::unique_ptr<Segment> taken = log_.segments.Take(base);
   QCHECK(!log_.segments.empty());
   const absl::Status renamed = co_await OnDisk([&] { return RenameFiles(*taken); });
@@ -178,6 +182,8 @@ DiskWork<absl::StatusOr<RemovalJob>> LogRetention::DeleteOldSegments(LogState& l
   pass.may_decide_ = std::move(may_decide);
   while (!log.segments.empty()) {
     const absl::StatusOr<bool> deleted = co_await pass.DeleteFirst();
+    // The files that are renamed already may free what the next pass needs.
+    if (absl::IsResourceExhausted(deleted.status()) && !pass.renamed_.empty()) break;
     Q_CO_RETURN_IF_ERROR(deleted.status());
     if (!*deleted) break;
   }
