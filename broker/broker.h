@@ -90,8 +90,8 @@ struct BrokerEnv {
   ControllerChannel::LeaderHint leader_hint;
   // The log directory that has the metadata log, if one has.
   std::string metadata_directory;
-  // A log directory failed without which the broker cannot go on: the last one, that of the
-  // metadata, or one of which the controller does not take note. The process has to end.
+  // A log directory without which the broker cannot go on has reported an error: the last one, that
+  // of the metadata, or one of which the controller does not take note. The process has to end.
   std::function<void(const std::string& directory, const absl::Status& why)> on_directory_failed;
   // See ReplicaManagerEnv. May be empty.
   std::function<bool(const std::string& directory)> nearly_full;
@@ -179,6 +179,9 @@ class Broker final : public ImagePublisher, private BrokerLifecycle::Observer {
   void NoteDirectories();
   void OnDirectoryFailed(const std::string& directory, const absl::Status& why);
   bool IsDirectoryIntact(const Uuid& id);  // see LogReporter::Env
+  // True if it has the metadata, or if all log directories are lost.
+  bool NeedsDirectory(const std::string& directory);
+  void WatchFailedDirectory(const std::string& directory, const Uuid& id, const absl::Status& why);
   void OnDirectoryReturned(const std::string& directory);
   // The first image with our registration starts the partitions; `then` runs in any case.
   void MaybeStartReplicas(const ImagePtr& image, Task then);

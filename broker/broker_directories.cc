@@ -52,12 +52,11 @@ void Broker::OnDirectoryFailed(const std::string& directory, const absl::Status&
   const std::vector<std::string>& all = options_.replicas.log_directories;
   const auto index =
       static_cast<size_t>(std::find(all.begin(), all.end(), directory) - all.begin());
-  const bool is_needed =
-      directory == env_.metadata_directory || replicas_->directories().failed_count() == all.size();
-  // A disk that is merely full still serves the metadata, from its reserve.
+  // A disk that hangs or is merely full may return, so the broker waits for it.
   if (lifecycle_ == nullptr || index >= config_.log_directory_ids.size() ||
-      (is_needed && !replicas_->directories().AwaitsReplay(directory)) ||
-      FeatureLevel(*images_.image(), kMetadataLevelFeature, 0) < kMovesLevel) {
+      (replicas_->directories().IsLost(directory) &&
+       (NeedsDirectory(directory) ||
+        FeatureLevel(*images_.image(), kMetadataLevelFeature, 0) < kMovesLevel))) {
     return env_.on_directory_failed(directory, why);
   }
   LOG(ERROR) << "broker " << config_.node_id << " continues without the replicas in " << directory;
@@ -66,12 +65,26 @@ void Broker::OnDirectoryFailed(const std::string& directory, const absl::Status&
   // The job that writes the notes may be what hangs.
   if (!options_.replicas.hanging_directories.contains(directory) && absl::IsUnavailable(why))
     lifecycle_->GoOnWithoutNotes();
-  env_.loop->RunAfter(kFailureUntold, guard_.Wrap([this, directory, why, id] {
+  WatchFailedDirectory(directory, id, why);
+}
+
+bool Broker::NeedsDirectory(const std::string& directory) {
+  return directory == env_.metadata_directory ||
+         std::ranges::all_of(options_.replicas.log_directories, [this](const std::string& one) {
+           return replicas_->directories().IsLost(one);
+         });
+}
+
+void Broker::WatchFailedDirectory(const std::string& directory, const Uuid& id,
+                                  const absl::Status& why) {
+  env_.loop->RunAfter(kFailureUntold, guard_.Wrap([this, directory, id, why] {
+    if (stopping_ || !replicas_->directories().HasFailed(directory)) return;
+    // One that hangs can still report an error.
+    if (!replicas_->directories().IsLost(directory))
+      return WatchFailedDirectory(directory, id, why);
     const BrokerImage* const self = images_.image()->FindBroker(config_.node_id);
-    if (!stopping_ && replicas_->directories().HasFailed(directory) &&
-        (self == nullptr || !self->HasFailed(id))) {
+    if (NeedsDirectory(directory) || self == nullptr || !self->HasFailed(id))
       env_.on_directory_failed(directory, why);
-    }
   }));
 }
 

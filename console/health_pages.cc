@@ -44,14 +44,17 @@ void HealthPages::AddTo(Router* router) {
 }
 
 void HealthPages::AnswerLive(HttpServer::Reply reply) {
-  node_->Ping([reply = std::move(reply)](const std::vector<std::string_view>& silent) mutable {
-    json body = {{"alive", silent.empty()}};
-    if (!silent.empty()) {
-      body["reason"] = kNoAnswer;
-      for (const std::string_view loop : silent) body["silent"].push_back(std::string(loop));
-    }
-    reply(Say(silent.empty(), body));
-  });
+  node_->Ping(
+      [this, reply = std::move(reply)](const std::vector<std::string_view>& silent) mutable {
+        // A restart does not help a loop that waits for a disk.
+        const bool waits_for_disk = node_->DiskWait() >= Millis(500);
+        json body = {{"alive", silent.empty() || waits_for_disk}};
+        if (!silent.empty()) {
+          body["reason"] = waits_for_disk ? "waiting for a disk" : kNoAnswer;
+          for (const std::string_view loop : silent) body["silent"].push_back(std::string(loop));
+        }
+        reply(Say(silent.empty() || waits_for_disk, body));
+      });
 }
 
 void HealthPages::NoteRecovery(const BrokerReadings& broker) {

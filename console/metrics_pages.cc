@@ -40,6 +40,11 @@ std::string MetricsPages::Write(const NodeReadings& readings, bool whole) {
   MetricsText out(longest_);
   WriteNode(process, &out);
   WriteDisks(env_.node->Directories(), syncs, syncs.Since(before.counted.syncs), &out);
+  out.OneReal("quorate_disk_stall_seconds", MetricsText::kGauge,
+              "Age of the oldest write, flush or read that has not returned.",
+              std::chrono::duration<double>(env_.node->DiskWait()).count());
+  out.One("quorate_log_directories_unreadable", MetricsText::kGauge,
+          "Log directories without which the node has started.", env_.unreadable_directories);
   WriteCertificates(env_.node->Certificates(), &out);
   WriteClusterCounts(*env_.cluster, is_active_controller, now, &out);
   WriteTopics(*env_.cluster, is_active_controller, &out);

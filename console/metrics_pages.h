@@ -37,6 +37,7 @@ class MetricsPages {
     const Clock* clock = nullptr;
     NodeId self;
     std::string version;
+    int unreadable_directories = 0;
   };
   explicit MetricsPages(Env env)
       : env_(std::move(env)), born_(env_.clock->Now()), earlier_(born_) {}

@@ -16,7 +16,8 @@ NodeConsole::NodeConsole(EventLoop* loop, NodeView* node, const ConsoleOptions& 
       cluster_(options.node, options.static_broker),
       reader_(loop, node, options.is_broker),
       health_(&reader_, &cluster_, &loop->clock(), options.is_broker),
-      metrics_({&reader_, node, &cluster_, &loop->clock(), options.node, options.version}) {
+      metrics_({&reader_, node, &cluster_, &loop->clock(), options.node, options.version,
+                options.unreadable_directories}) {
   for (Router* const router : {&pages_, &measures_}) {
     health_.AddTo(router);
     metrics_.AddTo(router);

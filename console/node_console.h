@@ -39,6 +39,7 @@ struct ConsoleOptions {
   bool is_broker = false;
   ConfigMap static_broker;  // server.properties
   std::string version;
+  int unreadable_directories = 0;  // of log.dirs, without which the node has started
 };
 
 class NodeConsole final : public ImagePublisher {

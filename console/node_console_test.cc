@@ -45,7 +45,9 @@ class FakeNode final : public NodeView {
   std::vector<DirectoryReading> Directories() const override { return {{"/data", 100, 40}}; }
   ProcessReading Process() const override { return process; }
   TimeHistogram SyncTimes() const override { return syncs; }
+  Micros DiskWait() const override { return disk_wait; }
 
+  Micros disk_wait{0};
   bool silent = false;
   QuorumReading quorum;
   BrokerReadings broker;
@@ -112,6 +114,14 @@ TEST_F(NodeConsoleTest, ALoopThatStandsStillIsNamedInTime) {
   const std::string metrics = Ask("/metrics");
   EXPECT_EQ(Status(metrics), 200);
   ExpectLine(metrics, "process_open_fds 0");
+}
+
+TEST_F(NodeConsoleTest, ALoopThatWaitsForADiskNeedsNoRestart) {
+  node.silent = true;
+  node.disk_wait = std::chrono::seconds(70);
+  EXPECT_EQ(Status(Ask("/livez")), 200);
+  EXPECT_EQ(Status(Ask("/readyz")), 503);
+  ExpectLine(Ask("/metrics"), "quorate_disk_stall_seconds 70");
 }
 
 TEST_F(NodeConsoleTest, ReadinessTellsWhatIsMissing) {

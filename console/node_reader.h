@@ -43,6 +43,7 @@ class NodeReader {
   void Read(const ReadingLimits& limits, absl::AnyInvocable<void(NodeReadings)> done);
   // Names the loops that did not answer.
   void Ping(absl::AnyInvocable<void(std::vector<std::string_view> silent)> done);
+  Micros DiskWait() const { return node_->DiskWait(); }
 
  private:
   EventLoop* const loop_;

@@ -97,6 +97,8 @@ class NodeView {
   virtual ShownCertificates Certificates() const { return {}; }
   virtual ProcessReading Process() const = 0;
   virtual TimeHistogram SyncTimes() const = 0;
+  // The age of the oldest write, flush or read that has not returned.
+  virtual Micros DiskWait() const { return Micros(0); }
 };
 
 }  // namespace quorate

@@ -13,6 +13,11 @@ namespace quorate {
 absl::StatusOr<std::vector<std::string>> FormatEmptyDirectories(
     FileSystem& files, const ServerConfig& config, const std::string& cluster_id, Random& random,
     const std::vector<ScramUser>& first_users, const FirstVotersChoice& choose) {
+  // The start decides whether the node can do without a disk that has failed.
+  for (const std::string& directory : config.log_dirs) {
+    if (config.log_dirs.size() > 1 && !CheckDiskIsReadable(files, directory).ok())
+      return std::vector<std::string>{directory + " cannot be read, so nothing is formatted"};
+  }
   // A new disk may be the first in log.dirs now; the metadata stays where it is.
   Q_ASSIGN_OR_RETURN(const MetadataPlace place, FindMetadataPlace(files, config));
   const std::vector<std::string> directories = config.AllDirectories();

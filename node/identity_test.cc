@@ -95,5 +95,14 @@ TEST_F(IdentityTest, AFileOfAnOlderVersionGetsItsChecksum) {
   EXPECT_EQ(files.ReadFile("/a/meta.properties").value(), text);
 }
 
+TEST_F(IdentityTest, OnlyACorruptFileGetsTheAdviceToFormat) {
+  files.FailReads("/a/meta.properties");
+  EXPECT_TRUE(absl::StrContains(Open().status().message(), "check the disk"));
+  EXPECT_FALSE(absl::StrContains(Open().status().message(), "quorate format"));
+  files.MendReads("/a/meta.properties");
+  ASSERT_TRUE(files.WriteFileAtomically("/a/meta.properties", "version=1\n").ok());
+  EXPECT_TRUE(absl::StrContains(Open().status().message(), "quorate format"));
+}
+
 }  // namespace
 }  // namespace quorate

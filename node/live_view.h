@@ -4,6 +4,7 @@
 // as a task, and the answer comes back as another.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -31,6 +32,7 @@ class LiveView final : public NodeView {
     std::vector<std::string> directories;  // of logs
     std::string data_thread;               // the name of data's
     const NodeCertificates* certificates;
+    std::function<Micros()> disk_wait;  // thread-safe
   };
   explicit LiveView(Env env) : env_(std::move(env)) {}
 
@@ -43,6 +45,7 @@ class LiveView final : public NodeView {
   ShownCertificates Certificates() const override;
   ProcessReading Process() const override;
   TimeHistogram SyncTimes() const override { return env_.syncs->times(); }
+  Micros DiskWait() const override { return env_.disk_wait(); }
 
  private:
   const Env env_;

@@ -258,6 +258,7 @@ AuthorizerSettings MakeAuthorizerSettings(const ServerConfig& config) {
 ProcessLimits MakeProcessLimits(const ServerConfig& config) {
   ProcessLimits limits;
   Fill(config, &limits);
+  limits.exits_on_stall = config.origins.contains("quorate.disk.stall.timeout.ms");
   return limits;
 }
 

@@ -132,6 +132,14 @@ absl::StatusOr<DirectoryIdentity> ReadDirectoryIdentity(FileSystem& files,
   return DirectoryIdentity{values["cluster.id"], NodeId(static_cast<int32_t>(*node)), *id};
 }
 
+absl::Status CheckDiskIsReadable(FileSystem& files, const std::string& directory) {
+  for (const absl::Status& read :
+       {files.ReadFile(MetaPath(directory), 1 << 16).status(), files.List(directory).status()}) {
+    if (absl::IsDataLoss(read) || absl::IsInternal(read)) return read;
+  }
+  return absl::OkStatus();
+}
+
 absl::Status WriteDirectoryIdentity(FileSystem& files, const std::string& directory,
                                     const DirectoryIdentity& identity) {
   return files.WriteFileAtomically(
@@ -207,6 +215,9 @@ absl::StatusOr<NodeIdentity> CheckDirectories(FileSystem& files,
     absl::StatusOr<DirectoryIdentity> found = ReadDirectoryIdentity(files, directory);
     if (absl::IsNotFound(found.status())) return NotFormatted(files, directories, directory);
     if (absl::IsDataLoss(found.status())) {
+      if (const absl::Status disk = CheckDiskIsReadable(files, directory); !disk.ok()) {
+        return absl::DataLossError(std::string(disk.message()) + "; check the disk and its mount");
+      }
       return absl::DataLossError(absl::StrFormat("%s; %s", std::string(found.status().message()),
                                                  HowToRewriteMeta(directory)));
     }

@@ -51,6 +51,10 @@ struct NodeIdentity {
 absl::StatusOr<DirectoryIdentity> ReadDirectoryIdentity(FileSystem& files,
                                                         const std::string& directory);
 
+// ERRORS: the I/O error with which the directory or its meta.properties cannot be read. A missing
+// file or permission is none, because the disk is not at fault.
+absl::Status CheckDiskIsReadable(FileSystem& files, const std::string& directory);
+
 // DURABLE: when OK.
 absl::Status WriteDirectoryIdentity(FileSystem& files, const std::string& directory,
                                     const DirectoryIdentity& identity);

@@ -264,8 +264,8 @@ constexpr FieldSetting<ProcessLimits> kProcess[] = {
      &ProcessLimits::certificate_check, 100, kInt},
     {"quorate.disk.stall.timeout.ms",
      "A log directory fails after so much time in one write, flush or read, until that call ends. "
-     "The node exits if its "
-     "metadata is there, if no directory is left, or if a write hangs without quorate.log.writers.",
+     "Only if this is set explicitly, the node exits when its metadata is there, when no directory "
+     "is left, or when a write hangs without quorate.log.writers.",
      &ProcessLimits::disk_stall, 100, kInt},
 };
 
@@ -347,10 +347,9 @@ constexpr ConfigKey kWithoutField[] = {
     With("host:port or https://host:port of health and metrics alone, for those who ask from other "
          "machines; none by default.",
          Text("quorate.metrics.listener")),
-    With(
-        "Whether each log directory has a thread for its writes. With auto it has one if there are "
-        "several directories, or at least four usable cores.",
-        Choice("quorate.log.writers", "auto", "auto,true,false")),
+    With("Whether each log directory has a thread for its writes; auto means true. With false, a "
+         "slow write delays all clients.",
+         Choice("quorate.log.writers", "auto", "auto,true,false")),
     With("host:port or https://host:port of a broker's schema registry; none by default. With it, "
          "Quorate becomes the only writer of the topic _schemas.",
          Text("quorate.schema.registry.listener")),

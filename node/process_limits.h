@@ -13,6 +13,7 @@ namespace quorate {
 
 struct ProcessLimits {
   Micros disk_stall = std::chrono::minutes(1);  // the longest that one operation may take
+  bool exits_on_stall = false;                  // true if `disk_stall` was set explicitly
   Micros certificate_check = std::chrono::minutes(1);
 };
 

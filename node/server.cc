@@ -74,6 +74,8 @@ namespace {
 constexpr int kShutdownTimeoutMs = 60000;
 // As long as the replicas of a running broker wait for a stalled disk by default.
 constexpr Micros kStartProbeTimeout = Millis(9000);
+// How often the disks are checked while the node waits for one, or shuts down.
+constexpr Micros kQuickLook = Millis(500);
 constexpr char kDataThread[] = "data";
 // Syncs that take longer are remembered: deploy/prometheus/rules.yaml warns of them, too.
 constexpr Millis kSlowSync{200};
@@ -236,7 +238,8 @@ class Server {
             {data_.loop(), switches != nullptr ? static_cast<Network*>(&chaos_.links) : &network_,
              http_.loop(), &http_network_, &pools_.tls}),
         view_({http_.loop(), control_.loop(), data_.loop(), &node_, &files, &syncs,
-               config.AllDirectories(), kDataThread, &certificates}),
+               config.AllDirectories(), kDataThread, &certificates,
+               [this] { return disks_.watchdog.LongestWait(); }}),
         console_(http_.loop(), &view_, console),
         web_({.loop = http_.loop(),
               .pool = &pools_.blocking,
@@ -303,18 +306,18 @@ class Server {
 
   DiskWatchdog& watchdog() { return disks_.watchdog; }
 
-  // Shuts the node down, without waiting for a log directory that hangs for `disk_stall`.
-  absl::Status Shutdown(Micros disk_stall) {
+  // Shuts the node down, without waiting for a log directory that hangs.
+  absl::Status Shutdown(const ProcessLimits& limits) {
     http_.loop()->Post([this] { console_.End(); });
     // This must work without a free file descriptor.
     auto finished = std::make_shared<std::promise<void>>();
     const std::future<void> result = finished->get_future();
     control_.loop()->Post(
         [this, finished] { node_.Shutdown([finished] { finished->set_value(); }); });
-    const Micros pause = std::min<Micros>(disk_stall / 10, Millis(500));
+    const Micros pause = std::min(limits.disk_stall / 10, kQuickLook);
     for (Micros waited(0); waited < Millis(kShutdownTimeoutMs); waited += pause) {
       if (result.wait_for(pause) == std::future_status::ready) return absl::OkStatus();
-      Q_RETURN_IF_ERROR(disks_.watchdog.Look(disk_stall));
+      Q_RETURN_IF_ERROR(disks_.watchdog.Look(limits));
     }
     std::string why = absl::StrFormat("not stopped within %d s", kShutdownTimeoutMs / 1000);
     if (const auto [path, age] = disks_.watchdog.Oldest(); age > pause)
@@ -456,11 +459,11 @@ class Server {
 // Until the node is to stop.
 void WaitForStop(StopSignal& stop, DiskWatchdog& watchdog, const ProcessLimits& limits,
                  const std::function<void()>& look_around) {
-  const auto pause =
-      static_cast<int>(std::min(limits.disk_stall / 10, limits.certificate_check) / Millis(1));
-  while (!stop.Wait(pause)) {
+  const Micros pause = std::min(limits.disk_stall / 10, limits.certificate_check);
+  const Micros short_pause = std::min(pause, kQuickLook);
+  while (!stop.Wait(static_cast<int>((watchdog.is_waiting() ? short_pause : pause) / Millis(1)))) {
     look_around();
-    if (const absl::Status disk = watchdog.Look(limits.disk_stall); !disk.ok()) stop.Fail(disk);
+    if (const absl::Status disk = watchdog.Look(limits); !disk.ok()) stop.Fail(disk);
   }
 }
 
@@ -474,6 +477,8 @@ void GiveUpStart(const absl::Status& why) {
   ExitAtOnce(1);
 }
 
+void WaitInStart(const absl::Status& why) { LOG(ERROR) << "the start waits: " << why; }
+
 // Returns only if all threads can end.
 void StopServer(Server& server, const ProcessLimits& limits, const absl::Status& failure) {
   if (!failure.ok()) {
@@ -481,7 +486,7 @@ void StopServer(Server& server, const ProcessLimits& limits, const absl::Status&
     ExitAtOnce(1);  // The disk or the metadata cannot be trusted: nothing more may be written.
   }
   LOG(INFO) << "stopping";
-  if (const absl::Status stopped = server.Shutdown(limits.disk_stall); !stopped.ok()) {
+  if (const absl::Status stopped = server.Shutdown(limits); !stopped.ok()) {
     LOG(ERROR) << stopped.message() << "; leaving anyway";
     ExitAtOnce(1);
   }
@@ -501,8 +506,9 @@ absl::Status RunServer(ServerConfig config, std::string_view version) {
   const ThreadCounts threads = ThreadCountsFor(config, QuotaCores(files, AffinityCores()));
   Q_RETURN_IF_ERROR(RaiseFileLimit(threads, &config));
   const ProcessLimits limits = MakeProcessLimits(config);
-  Q_RETURN_IF_ERROR(DropUnreadableDirectories(limits.disk_stall, &config));
-  std::optional<StartWatchdog> starting(std::in_place, &syncs, limits.disk_stall, &GiveUpStart);
+  Q_ASSIGN_OR_RETURN(const int unreadable, DropUnreadableDirectories(limits, &config));
+  std::optional<StartWatchdog> starting(std::in_place, &syncs, limits.disk_stall,
+                                        limits.exits_on_stall ? &GiveUpStart : &WaitInStart);
   PosixRandom random;
   Q_ASSIGN_OR_RETURN(OpenedDirectories opened, OpenDirectories(files, &config, random));
   opened.identity.hanging =
@@ -535,7 +541,7 @@ absl::Status RunServer(ServerConfig config, std::string_view version) {
                    &clock, CacheOptionsOf(config, files));
   const ConsoleOptions console{config.node_id, config.is_broker,
                                MakeControllerConfig(config, identity).static_broker,
-                               std::string(version)};
+                               std::string(version), unreadable};
   Server server(config, threads, *certificates, served, syncs, identity, console, stop,
                 switches.get());
   Q_RETURN_IF_ERROR(server.Start(config));

@@ -183,7 +183,7 @@ const std::map<std::string, Choice, std::less<>>& Choices() {
          "quorate.initial.controllers=1@127.0.0.1:9093:AAAAAAAAAAEAAAAAAAAAAQ"}}},
       {"quorate.initial.controllers", {"1@h:1"}},
       {"quorate.internal.listener", {"127.0.0.1:1"}},
-      {"quorate.log.writers", {"true"}},
+      {"quorate.log.writers", {"false"}},
       {"quorate.metrics.listener", {"127.0.0.1:1"}},
       {"quorate.relative.paths", {"config-file", {"log.dirs=d"}}},
       {"quorate.schema.registry.listener", {"127.0.0.1:1"}},

@@ -51,7 +51,7 @@ size_t ReplicaDirectories::failed_count() const {
 void ReplicaDirectories::Start(const std::set<std::string>& hanging) {
   mover_.Resume();
   for (const std::string& path : hanging)
-    OnFailed(path, absl::UnavailableError("a write has not returned since the start"));
+    OnFailed(path, absl::UnavailableError("a write has hung or failed during the start"));
   for (const auto& directory : env_->logs->directories()) {
     if (!directory->awaits_replay()) continue;
     OnFailed(directory->path(), directory->replay_failure());

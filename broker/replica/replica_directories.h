@@ -36,6 +36,10 @@ class ReplicaDirectories {
   bool AwaitsReplay(const std::string& directory) const {
     return env_->logs->directories().ByPath(directory)->awaits_replay();
   }
+  // Whether it has failed by an error, and not only hangs or awaits its replay.
+  bool IsLost(const std::string& directory) const {
+    return HasFailed(directory) && !env_->logs->directories().ByPath(directory)->may_return();
+  }
   size_t failed_count() const;
 
   // Resumes the moves of the last process, and reports the directories that were unusable at the

@@ -104,12 +104,19 @@ groups:
           summary: "{{ $labels.instance }} found damaged records on its disks"
           runbook: docs/monitoring.md#damageddata
       - alert: LogDirectoryFailed
-        expr: kafka_log_logmanager_offlinelogdirectorycount > 0
+        expr: kafka_log_logmanager_offlinelogdirectorycount > 0 or quorate_log_directories_unreadable > 0
         labels:
           severity: page
         annotations:
           summary: "{{ $labels.instance }} runs without {{ $value }} of its log directories"
           runbook: docs/monitoring.md#logdirectoryfailed
+      - alert: DiskStalled
+        expr: quorate_disk_stall_seconds > 60
+        labels:
+          severity: page
+        annotations:
+          summary: "a disk of {{ $labels.instance }} has not responded for {{ $value | humanizeDuration }}"
+          runbook: docs/monitoring.md#diskstalled
       - alert: KafkaRunningOutOfSpace
         expr: quorate_log_directory_free_bytes / quorate_log_directory_size_bytes < 0.05
         labels:

@@ -1,60 +1,73 @@
 #include "node/health/disk_watchdog.h"
 
+#include <glog/logging.h>
+
 #include <algorithm>
 #include <optional>
 
 #include "absl/strings/str_format.h"
 #include "base/check.h"
 #include "base/paths.h"
+#include "base/status_macros.h"
 
 namespace quorate {
-namespace {
 
-constexpr int kMaxUnansweredLooks = 10;
-
-}  // namespace
-
-std::pair<std::string, Micros> DiskWatchdog::OldestWrite() const {
-  std::pair<std::string, Micros> oldest("", Micros(0));
-  const MutexLock lock(&mu_);
+const std::string& DiskWatchdog::DirectoryOf(const std::string& path) const {
+  const std::string* nearest = &metadata_directory_;
   for (const auto& [directory, writer] : writers_) {
-    const Micros age = writer->Age();
-    if (age > oldest.second && !given_up_.contains(directory)) oldest = {directory, age};
+    if (LiesIn(path, directory)) nearest = &directory;
+  }
+  return *nearest;
+}
+
+std::map<std::string, DiskWatchdog::Operation> DiskWatchdog::OldestByDirectory() const {
+  std::map<std::string, Operation> oldest = {{metadata_directory_, {}}};
+  for (const auto& [directory, writer] : writers_) oldest[directory] = {directory, writer->Age()};
+  for (const Operation& call : syncs_->Pending()) {
+    Operation& known = oldest[DirectoryOf(call.first)];
+    if (call.second >= known.second) known = call;
   }
   return oldest;
 }
 
-std::pair<std::string, Micros> DiskWatchdog::Oldest() const {
-  const std::pair<std::string, Micros> sync = syncs_->Oldest();
-  const std::pair<std::string, Micros> write = OldestWrite();
-  return write.second > sync.second ? write : sync;
+bool DiskWatchdog::IsNeeded(const std::string& directory) const {
+  if (LiesIn(metadata_directory_, directory)) return true;
+  for (const auto& [other, writer] : writers_) {
+    if (other != directory && !given_up_.contains(other)) return false;
+  }
+  return true;
 }
 
-std::map<std::string, Micros> DiskWatchdog::Ages() const {
-  std::map<std::string, Micros> ages = {{"", Micros(0)}};
-  for (const auto& [directory, writer] : writers_) ages[directory] = writer->Age();
-  for (const auto& [path, age] : syncs_->Pending()) {
-    std::string owner;
-    for (const auto& [directory, writer] : writers_) {
-      if (LiesIn(path, directory)) owner = directory;
-    }
-    ages[owner] = std::max(ages[owner], age);
+DiskWatchdog::Operation DiskWatchdog::Oldest() const {
+  const std::map<std::string, Operation> all = OldestByDirectory();
+  Operation oldest;
+  const MutexLock lock(&mu_);
+  for (const auto& [directory, call] : all) {
+    if (call.second > oldest.second && (!given_up_.contains(directory) || IsNeeded(directory)))
+      oldest = call;
   }
-  return ages;
+  return oldest;
+}
+
+Micros DiskWatchdog::LongestWait() const {
+  Micros longest(0);
+  for (const auto& [directory, call] : OldestByDirectory())
+    longest = std::max(longest, call.second);
+  return longest;
 }
 
 PendingIo DiskWatchdog::Measure(const std::map<std::string, Uuid>& ids) const {
   auto [path, oldest] = Oldest();
   PendingIo io{oldest, std::move(path)};
   if (writers_.size() < 2) return io;
-  const std::map<std::string, Micros> ages = Ages();
-  Micros essential = ages.at("");
+  const std::map<std::string, Operation> all = OldestByDirectory();
+  Micros essential(0);
   std::optional<Micros> best;  // The broker needs one log directory.
   const MutexLock lock(&mu_);
-  for (const auto& [directory, writer] : writers_) {
-    if (given_up_.contains(directory)) continue;
-    const Micros age = ages.at(directory);
-    best = std::min(best.value_or(age), age);
+  for (const auto& [directory, call] : all) {
+    if (given_up_.contains(directory) && !IsNeeded(directory)) continue;
+    const Micros age = call.second;
+    if (writers_.contains(directory)) best = std::min(best.value_or(age), age);
     if (LiesIn(metadata_directory_, directory)) {
       essential = std::max(essential, age);
     } else {
@@ -67,53 +80,71 @@ PendingIo DiskWatchdog::Measure(const std::map<std::string, Uuid>& ids) const {
 
 void DiskWatchdog::MarkGivenUp(const std::string& directory) {
   has_given_up_ = true;
-  syncs_->Ignore(directory);
   const MutexLock lock(&mu_);
+  QCHECK(!given_up_.contains(directory));
   given_up_.insert(directory);
+  syncs_->Ignore(directory);
 }
 
-void DiskWatchdog::TakeBackResponding(Micros limit) {
-  for (const auto& [directory, age] : Ages()) {
-    if (age >= limit / 10 || syncs_->HasFailed(directory)) continue;
+bool DiskWatchdog::is_waiting() const {
+  const MutexLock lock(&mu_);
+  return !given_up_.empty();
+}
+
+absl::Status DiskWatchdog::TakeBackResponding(Micros limit) {
+  const auto has_failed = [this](const auto& one) { return syncs_->HasFailed(one.first); };
+  for (const auto& [directory, call] : OldestByDirectory()) {
+    if (syncs_->HasFailed(directory)) {
+      if (LiesIn(metadata_directory_, directory) || std::ranges::all_of(writers_, has_failed))
+        return absl::DataLossError(directory + ": a sync that hung has failed");
+      continue;
+    }
+    if (call.second >= limit / 10) continue;
     if (const MutexLock lock(&mu_); given_up_.erase(directory) == 0) continue;
     syncs_->StopIgnoring(directory);
-    take_back_(directory);
+    LOG(WARNING) << "the disk of " << directory << " responds again";
+    if (writers_.contains(directory)) take_back_(directory);
   }
+  return absl::OkStatus();
 }
 
-std::string DiskWatchdog::DispensableDirectoryOf(const std::string& path, Micros limit) const {
+std::pair<std::string, absl::Status> DiskWatchdog::FindHanging(Micros limit) const {
+  const std::string path = syncs_->Oldest().first;
+  const absl::Status why = syncs_->Check(limit);
+  const MutexLock lock(&mu_);
+  if (!why.ok() && !given_up_.contains(DirectoryOf(path))) return {DirectoryOf(path), why};
   for (const auto& [directory, writer] : writers_) {
-    if (!LiesIn(path, directory)) continue;
-    const bool blocks_loop = writer->thread() == nullptr && writer->Age() >= limit / 2;
-    const bool is_needed = writers_.size() == 1 || LiesIn(metadata_directory_, directory);
-    return blocks_loop || is_needed ? "" : directory;
+    const Micros age = writer->Age();
+    if (age < limit || given_up_.contains(directory)) continue;
+    return {directory, absl::UnavailableError(absl::StrFormat(
+                           "%s: a write has not returned for %d ms; the disk stands still",
+                           directory, age / Millis(1)))};
   }
-  return "";
+  return {};
 }
 
-absl::Status DiskWatchdog::Look(Micros limit) {
+absl::Status DiskWatchdog::Look(const ProcessLimits& limits) {
+  const Micros limit = limits.disk_stall;
   QCHECK(limit > Micros(0));
-  int looks = *unanswered_;
-  if (looks >= 0 && unanswered_->compare_exchange_strong(looks, looks + 1) &&
-      looks >= kMaxUnansweredLooks)
-    return last_;
-  TakeBackResponding(limit);
-  absl::Status why = syncs_->Check(limit);
-  std::string path = syncs_->Oldest().first;
-  if (const auto [directory, age] = OldestWrite(); why.ok() && age >= limit) {
-    path = directory;
-    why = absl::UnavailableError(absl::StrFormat(
-        "%s: a write has not returned for %d ms; the disk stands still", path, age / Millis(1)));
-  }
+  if (limits.exits_on_stall && !*has_acted_ && LongestWait() >= 2 * limit) return last_;
+  Q_RETURN_IF_ERROR(TakeBackResponding(limit));
+  const auto [directory, why] = FindHanging(limit);
   // Twice: a process that stood still itself looks before its operations can end.
   if (!std::exchange(is_suspicious_, !why.ok()) || why.ok()) return absl::OkStatus();
-  const std::string directory = DispensableDirectoryOf(path, limit);
-  if (directory.empty()) return why;
+  const auto writer = writers_.find(directory);
+  if (const MutexLock lock(&mu_); IsNeeded(directory)) {
+    if (limits.exits_on_stall) return why;
+    LOG(ERROR) << why.message() << ". The node waits for it";
+  } else if (limits.exits_on_stall && writer->second->thread() == nullptr &&
+             writer->second->Age() >= limit / 2) {
+    return why;  // The data loop itself hangs.
+  }
   MarkGivenUp(directory);
   is_suspicious_ = false;
+  if (writer == writers_.end()) return absl::OkStatus();
   last_ = why;
-  *unanswered_ = 0;
-  give_up_(directory, why, [unanswered = unanswered_] { *unanswered = -1; });
+  *has_acted_ = false;
+  give_up_(directory, why, [has_acted = has_acted_] { *has_acted = true; });
   return absl::OkStatus();
 }
 

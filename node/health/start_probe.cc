@@ -1,6 +1,9 @@
 #include "node/health/start_probe.h"
 
+#include <errno.h>
+#include <fcntl.h>
 #include <glog/logging.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <future>
@@ -9,8 +12,10 @@
 #include <utility>
 #include <vector>
 
+#include "base/error_reason.h"
 #include "base/paths.h"
 #include "base/posix/posix_clock.h"
+#include "base/posix/posix_error.h"
 #include "base/posix/posix_file_system.h"
 #include "base/status_macros.h"
 #include "metadata/directory_note.h"
@@ -23,67 +28,86 @@ namespace {
 constexpr char kOnlyTimeCounts[] = "the start reports errors itself";
 
 // Reads what a start reads, which then finds it in the kernel's cache.
-void ProbeReads(const std::string& directory) {
+absl::Status ProbeReads(const std::string& directory) {
   PosixFileSystem files;
-  IgnoreError(ReadDirectoryIdentity(files, directory).status(), kOnlyTimeCounts);
+  Q_RETURN_IF_ERROR(CheckDiskIsReadable(files, directory));
   IgnoreError(ReadDirectoryNote(files, directory).status(), kOnlyTimeCounts);
   for (const std::string& name : files.List(directory).value_or(std::vector<std::string>())) {
     if (name.ends_with("-checkpoint"))
       IgnoreError(files.ReadFile(directory + "/" + name, 64 << 20).status(), kOnlyTimeCounts);
   }
+  // ext4 and btrfs turn read-only after an I/O error, and the directory can then not be locked.
+  const std::string lock = directory + "/.lock";
+  const int descriptor = open(lock.c_str(), O_RDWR | O_CLOEXEC);
+  if (descriptor < 0) return errno == EROFS ? FileError(EROFS, "open", lock) : absl::OkStatus();
+  close(descriptor);
+  return absl::OkStatus();
 }
 
-void ProbeWrites(const std::string& directory) {
+absl::Status ProbeWrites(const std::string& directory) {
   PosixFileSystem files;
   const std::string path = directory + "/.start-probe";
-  IgnoreError(files.WriteFileAtomically(path, "probe\n"), kOnlyTimeCounts);
+  const absl::Status written = files.WriteFileAtomically(path, "probe\n");
   IgnoreError(files.Remove(path), kOnlyTimeCounts);
+  return absl::IsDataLoss(written) ? written : absl::OkStatus();
 }
 
-std::set<std::string> UnresponsiveOf(const std::vector<std::string>& directories,
-                                     void (*probe)(const std::string&), Micros timeout) {
-  std::map<std::string, std::future<void>> probes;
+// The directories whose probe fails, or with kUnavailable, does not end.
+std::map<std::string, absl::Status> FailuresOf(const std::vector<std::string>& directories,
+                                               absl::Status (*probe)(const std::string&),
+                                               Micros timeout) {
+  std::map<std::string, std::future<absl::Status>> probes;
   for (const std::string& directory : directories) {
-    std::promise<void> ended;
+    std::promise<absl::Status> ended;
     probes[directory] = ended.get_future();
     std::thread([probe, directory, ended = std::move(ended)]() mutable {
-      probe(directory);
-      ended.set_value();
+      ended.set_value(probe(directory));
     }).detach();
   }
   const PosixClock clock;
   const MonoTime deadline = clock.Now() + timeout;
-  std::set<std::string> unresponsive;
-  for (const auto& [directory, ended] : probes) {
-    if (ended.wait_for(deadline - clock.Now()) != std::future_status::ready)
-      unresponsive.insert(directory);
+  std::map<std::string, absl::Status> failures;
+  for (auto& [directory, ended] : probes) {
+    const absl::Status status =
+        ended.wait_for(deadline - clock.Now()) == std::future_status::ready
+            ? ended.get()
+            : absl::UnavailableError(directory + ": a call has not returned");
+    if (!status.ok()) failures[directory] = status;
   }
-  return unresponsive;
+  return failures;
 }
 
 }  // namespace
 
-absl::Status DropUnreadableDirectories(Micros timeout, ServerConfig* config) {
-  if (!config->is_broker || config->log_dirs.size() < 2) return absl::OkStatus();
-  const std::set<std::string> unreadable = UnresponsiveOf(config->log_dirs, &ProbeReads, timeout);
-  if (unreadable.empty()) return absl::OkStatus();
-  std::erase_if(config->log_dirs, [&](const std::string& one) { return unreadable.contains(one); });
-  bool has_metadata = config->metadata_dir_is_set();
+absl::StatusOr<int> DropUnreadableDirectories(const ProcessLimits& limits, ServerConfig* config) {
+  if (!config->is_broker || config->log_dirs.size() < 2) return 0;
+  const auto unreadable = FailuresOf(config->log_dirs, &ProbeReads, limits.disk_stall);
+  if (unreadable.empty()) return 0;
+  std::vector<std::string> left = config->log_dirs;
+  std::erase_if(left, [&](const std::string& one) { return unreadable.contains(one); });
+  std::string metadata = config->metadata_dir_is_set() ? config->metadata_log_dir : "";
   PosixFileSystem files;
-  for (const std::string& directory : config->log_dirs) {
-    if (has_metadata || FindMetadataTrace(files, directory) != MetadataTrace::kLog) continue;
-    config->metadata_log_dir = directory;
-    has_metadata = true;
+  for (const std::string& directory : left) {
+    if (metadata.empty() && FindMetadataTrace(files, directory) == MetadataTrace::kLog)
+      metadata = directory;
   }
-  for (const std::string& directory : unreadable) {
-    if (config->log_dirs.empty() || !has_metadata || LiesIn(config->metadata_log_dir, directory))
-      return absl::UnavailableError(directory +
-                                    ": a read has not returned, and the node needs this directory");
-    LOG(ERROR)
-        << directory
-        << ": a read has not returned, so this log directory counts as absent until the next start";
+  absl::Status needed;
+  for (const auto& [directory, why] : unreadable) {
+    if (!left.empty() && !metadata.empty() && !LiesIn(metadata, directory)) continue;
+    needed = Reworded(why, std::string(why.message()) + ", and the node needs this directory");
+    if (!absl::IsUnavailable(why) || limits.exits_on_stall) continue;
+    LOG(ERROR) << "the start waits: " << needed.message();
+    // Each attempt leaves a thread behind.
+    return DropUnreadableDirectories({.disk_stall = 2 * limits.disk_stall}, config);
   }
-  return absl::OkStatus();
+  Q_RETURN_IF_ERROR(needed);
+  for (const auto& [directory, why] : unreadable) {
+    LOG(ERROR) << why.message() << ", so log directory " << directory
+               << " counts as absent until the next start";
+  }
+  config->log_dirs = std::move(left);
+  config->metadata_log_dir = metadata;
+  return static_cast<int>(unreadable.size());
 }
 
 std::set<std::string> FindHangingDirectories(Micros timeout, const ServerConfig& config) {
@@ -91,10 +115,13 @@ std::set<std::string> FindHangingDirectories(Micros timeout, const ServerConfig&
   std::vector<std::string> dispensable = config.log_dirs;
   std::erase_if(dispensable,
                 [&config](const std::string& one) { return LiesIn(config.metadata_log_dir, one); });
-  std::set<std::string> hanging = UnresponsiveOf(dispensable, &ProbeWrites, timeout);
-  if (hanging.size() == config.log_dirs.size()) return {};
-  for (const std::string& directory : hanging)
-    LOG(ERROR) << "log directory " << directory << " hangs, so the node starts without it";
+  const auto failures = FailuresOf(dispensable, &ProbeWrites, timeout);
+  if (failures.size() == config.log_dirs.size()) return {};
+  std::set<std::string> hanging;
+  for (const auto& [directory, why] : failures) {
+    LOG(ERROR) << why.message() << ", so the node starts without log directory " << directory;
+    hanging.insert(directory);
+  }
   return hanging;
 }
 

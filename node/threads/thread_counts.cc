@@ -40,9 +40,7 @@ ThreadCounts ThreadCountsFor(const ServerConfig& config, int usable_cores) {
   const auto count = [&](std::string_view key) {
     return config.Text(key).empty() ? by_cores : static_cast<int>(config.Int(key));
   };
-  const std::string writers = absl::AsciiStrToLower(config.Text("quorate.log.writers"));
-  const bool has_writers =
-      writers == "auto" ? config.log_dirs.size() > 1 || usable_cores >= 4 : writers == "true";
+  const bool has_writers = absl::AsciiStrToLower(config.Text("quorate.log.writers")) != "false";
   return {count("quorate.stream.loops"), count("quorate.validation.threads"), has_writers};
 }
 

@@ -33,10 +33,9 @@ bool HasWritersWith(int cores, const std::vector<std::string>& settings) {
   return ThreadCountsFor(config.value(), cores).has_writers;
 }
 
-TEST(ThreadCountsTest, WritersComeWithSeveralDirectoriesOrFourCores) {
-  EXPECT_FALSE(HasWritersWith(3, {}));
-  EXPECT_TRUE(HasWritersWith(4, {}));
-  EXPECT_TRUE(HasWritersWith(1, {"log.dirs=/a,/b"}));
+TEST(ThreadCountsTest, EvenOneCoreHasWritersUnlessTheyAreTurnedOff) {
+  EXPECT_TRUE(HasWritersWith(1, {}));
+  EXPECT_TRUE(HasWritersWith(1, {"quorate.log.writers=auto"}));
   EXPECT_TRUE(HasWritersWith(1, {"quorate.log.writers=true"}));
   EXPECT_FALSE(HasWritersWith(8, {"log.dirs=/a,/b", "quorate.log.writers=false"}));
 }

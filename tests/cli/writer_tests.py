@@ -1,9 +1,11 @@
-"""A broker with two disks, of which one stalls or hangs."""
+"""A broker with a disk that stalls, hangs or fails."""
 import contextlib
 import os
 import pathlib
 import subprocess
 import time
+import urllib.request
+import zlib
 
 import pytest
 
@@ -13,6 +15,7 @@ from harness.brokers import Brokers
 from harness.command import BINARY, quorate
 from harness.fixture import CLUSTER, consume_lines, create, produce_lines
 from harness.kafka import Client
+from harness.ports import free_port
 from harness.wait import check, eventually
 
 
@@ -179,6 +182,117 @@ def test_a_node_starts_without_a_disk_that_cannot_be_read(fixture):
     check("counts as absent" in node.log() and node.stop() == 0, node.log()[-2000:])
     os.remove(pipe)
     check(consume_lines(node.start(), "ill") == ["first"], "the records differ")
+
+
+@pytest.mark.parametrize("state", ["dead", "broken"])
+def test_a_node_starts_without_a_disk_that_returns_errors(fixture, state):
+    disks = TwoDisks(fixture)
+    node = disks.node
+    node.stop()
+    switch = pathlib.Path(f"{disks.bad}.{state}")
+    switch.touch()
+    node.launch([BINARY, "server", node.config, "--format-new"],
+                env=os.environ | fixture.preloaded("failing_disk") | {"QUORATE_FAILING": disks.bad})
+    node.wait_ready()
+    produce_lines(node, "well", ["second"])
+    check("Input/output error" in node.log() and "quorate format" not in node.log(), node.log())
+    check(node.stop() == 0, node.log_tail())
+    switch.unlink()
+    check(consume_lines(node.start(), "ill") == ["first"], "the records differ")
+
+
+def test_the_reserve_has_space_where_fallocate_reserves_none(fixture):
+    node = fixture.node()
+    pathlib.Path(f"{node.data}.sparse").touch()
+    node.start(env=fixture.preloaded("failing_disk") | {"QUORATE_FAILING": node.data})
+    reserve = (node.data_dir / ".space-reserve").read_bytes()
+    check(len(zlib.compress(reserve)) >= 4 << 20, "a file system could compress the reserve")
+
+
+def stalling_node(fixture, *settings):
+    """A node with one log directory and topic t. It stalls while the returned file exists."""
+    node = fixture.node(extra=settings)
+    data = os.path.realpath(node.data)
+    node.start(env=fixture.preloaded("slow_disk") | {"QUORATE_SLOW_DISK": data})
+    produce_lines(node, "t", ["first"])
+    return node, pathlib.Path(f"{data}.stalled")
+
+
+def test_no_write_blocks_the_data_loop_of_a_small_machine(fixture):
+    """Appends, new logs, commits, deletions and the journals all write."""
+    cores = os.sched_getaffinity(0)
+    os.sched_setaffinity(0, {min(cores)})
+    try:
+        node, stall = stalling_node(fixture, f"metadata.log.dir={fixture.directory}/metadata")
+    finally:
+        os.sched_setaffinity(0, cores)
+    stall.touch()
+    try:
+        with Client(node.address) as writer:
+            written = send(writer, "t")
+            eventually(stall.with_suffix(".delayed").exists, "no write meets the stall")
+            create(node, "new")
+            check("new" in on(node, "topic", "list"), "the broker does not respond")
+            stall.unlink()
+            check(written() == 0, "the stalled write failed")
+    finally:
+        stall.unlink(missing_ok=True)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("has_metadata", [True, False])
+def test_a_node_waits_for_its_only_disk(fixture, has_metadata):
+    """With default settings, so it takes over a minute."""
+    port = free_port()
+    node, stall = stalling_node(
+        fixture, f"quorate.metrics.listener=127.0.0.1:{port}",
+        *[f"metadata.log.dir={fixture.directory}/metadata"] * (not has_metadata))
+    stall.touch()
+    try:
+        with Client(node.address, timeout=120) as client:
+            send(client, "t")
+            if has_metadata:  # The Raft loop then blocks too.
+                quorate("topic", "create", "early", "--timeout-ms", "1000",
+                        "--bootstrap-server", node.address)
+            eventually(lambda: " failed: " in node.log(), "the directory does not fail", 90)
+        with urllib.request.urlopen(f"http://127.0.0.1:{port}/livez", timeout=10) as live:
+            check(live.status == 200, "Kubernetes would restart the node")
+        if not has_metadata:
+            create(node, "late")
+    finally:
+        stall.unlink()
+    for topic in ("t", "late"):
+        produce_lines(node, topic, ["last"])
+    records = consume_lines(node, "t")
+    check((records[0], records[-1]) == ("first", "last"), records)
+
+
+@pytest.mark.slow
+def test_a_broker_waits_for_a_hanging_disk_without_a_controller(fixture):
+    controller = fixture.node("controller", node_id=2)
+    controller.start()
+    good, bad = (os.path.realpath(f"{fixture.directory}/{name}") for name in ("good", "bad"))
+    node = fixture.node(controller=controller, extra=[
+        f"log.dirs={good},{bad}", f"cordoned.log.dirs={good}",
+        "quorate.disk.stall.timeout.ms=2000"])
+    node.start(env=fixture.preloaded("slow_disk") | {"QUORATE_SLOW_DISK": bad})
+    eventually(lambda: node.live_brokers() == {1, 2}, "the broker does not join")
+    create(node, "t", "--replica-assignment", "1")
+    produce_lines(node, "t", ["first"])
+    controller.kill()
+    stall = pathlib.Path(f"{bad}.stalled")
+    stall.touch()
+    try:
+        with Client(node.address) as client:
+            send(client, "t")
+            eventually(lambda: f"{bad} failed" in node.log(), "the directory does not fail")
+        with pytest.raises(subprocess.TimeoutExpired):
+            node.process.wait(35)  # After an I/O error, it would exit in 30 s.
+    finally:
+        stall.unlink()
+    controller.start()
+    produce_lines(node, "t", ["last"])
+    check(consume_lines(node, "t")[0] == "first", "the records differ")
 
 
 @pytest.mark.slow

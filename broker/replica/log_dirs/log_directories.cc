@@ -59,12 +59,12 @@ bool LogDirectories::IsStalled(const std::string& path) const {
 
 LogDirectory* LogDirectories::Emptiest() {
   const auto load = [this](const LogDirectory* one) {
-    return std::tuple(IsStalled(one->path()), IsCordoned(one->path()),
+    return std::tuple(one->has_failed(), IsStalled(one->path()), IsCordoned(one->path()),
                       catalogue_.CountIn(one) + reserved_[one]);
   };
   LogDirectory* best = nullptr;
   for (const auto& directory : all_) {
-    if (directory->has_failed()) continue;
+    if (directory->has_failed() && !directory->may_return()) continue;
     if (best == nullptr || load(directory.get()) < load(best)) best = directory.get();
   }
   return best;
