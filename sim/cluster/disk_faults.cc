@@ -99,7 +99,8 @@ void FaultInjector::FailDirectory(SimNode& node, const char* what) {
   if (node.doomed() || !node.started()) return;
   const Micros time(draw_.Between(1'000'000, 15'000'000));
   const Micros limit(draw_.Between(200'000, 12'000'000));
-  if (const std::string stalled = draw_.Chance(0.5) ? node.StallLogDir(draw_, time, limit) : "";
+  if (const std::string stalled =
+          draw_.Chance(0.5) ? node.StallLogDir(draw_, time, limit, /*is_any=*/true) : "";
       !stalled.empty()) {
     return Fault(FaultKind::kFailedDirectory, node,
                  absl::StrFormat("%s, %s, %s stalls for %d ms, with a timeout of %d ms",

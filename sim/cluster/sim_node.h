@@ -91,8 +91,9 @@ class SimNode {
   // Every change and every fsync that begins within `time` waits for its end.
   void StallDisk(Micros time);
   // The same for one log directory without the metadata, whose path is returned; empty if there is
-  // none. The node gives it up after `limit`, as its watchdog would.
-  std::string StallLogDir(Random& random, Micros time, Micros limit);
+  // none. With `is_any`, it may have the metadata. The node gives it up after `limit`, as its
+  // watchdog would, and must not exit.
+  std::string StallLogDir(Random& random, Micros time, Micros limit, bool is_any = false);
   // Whether what it began at `since` had a disk as fast as usual and a process that ran.
   bool WasQuick(MonoTime since) const;
   // The longest time since the last call that a loop of it stood still for a disk that was not slow

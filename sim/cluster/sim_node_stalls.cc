@@ -3,6 +3,7 @@
 #include <string>
 
 #include "base/paths.h"
+#include "raft/metadata_copy.h"
 #include "sim/cluster/sim_node.h"
 #include "storage/cached_files.h"
 
@@ -36,15 +37,15 @@ void SimNode::StallDisk(Micros time) {
   };
 }
 
-std::string SimNode::StallLogDir(Random& random, Micros time, Micros limit) {
-  std::string directory = AnySpareLogDir(random);
+std::string SimNode::StallLogDir(Random& random, Micros time, Micros limit, bool is_any) {
+  std::string directory =
+      is_any ? log_dirs_[random.Below(log_dirs_.size())] : AnySpareLogDir(random);
   if (directory.empty() || running_->writer_threads.empty() || disk_.before_change) return "";
   StallDisk(time);
   slow_.directory = directory;
   World& world = around_.world;
   if (time > limit) {
     world.ScheduleIn(limit, &running_->process, [this, directory] {
-      failure_expected_ = true;  // if the controller cannot be told
       running_->node->NoteHangingDirectory(directory, absl::UnavailableError("it hangs"), [] {});
     });
   }
@@ -78,7 +79,8 @@ PendingIo SimNode::OldestIo() const {
     oldest = std::max(oldest, writer.OldestRunning());
   PendingIo io{std::min(oldest, longest), kDirectory};
   const auto alone = running_->notes_at_start.find(slow_.directory);
-  if (alone != running_->notes_at_start.end() && now < slow_.stalled_until) {
+  if (alone != running_->notes_at_start.end() && now < slow_.stalled_until &&
+      !disk_.IsDirectory(MetadataLogIn(slow_.directory))) {
     io.essential_age = std::min(io.age, slow_.sync_time + pool_latency_.high);
     io.directories[alone->second.directory_id] = io.age;
   }
