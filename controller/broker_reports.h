@@ -55,7 +55,11 @@ class BrokerReports {
   bool IsStalled(NodeId broker, const Uuid& directory) const {
     return StallOf(broker, directory) >= timeout_;
   }
-  // True after a third of that time. It then gets no new replicas, and takes over from no other.
+  // True after a ninth of that time, when `why` names it by default. It then gets no new replicas.
+  bool IsDelayed(NodeId broker, const Uuid& directory) const {
+    return StallOf(broker, directory) >= timeout_ / 9;
+  }
+  // True after a third of that time. It then takes over from no other.
   bool IsSlow(NodeId broker, const Uuid& directory) const {
     return StallOf(broker, directory) >= timeout_ / 3;
   }

@@ -453,7 +453,7 @@ TEST_F(DirectoriesTest, AStalledDirectoryFailsOverAloneWhereAHealthyOneCanLead) 
 
 TEST_F(DirectoriesTest, AStalledDirectoryGetsNoNewReplicas) {
   SpreadTopic();
-  Stall(1, Disk(1), 3000);
+  Stall(1, Disk(1), 1000);  // `why` names it from now on
   EXPECT_EQ(CountOnFirstDisk("b", 4), 0);
 }
 

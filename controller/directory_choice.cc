@@ -112,7 +112,7 @@ Uuid DirectoryChoice::Choose(const BrokerImage& broker, const pb::DisksRecord& d
     const int64_t replicas =
         lookup_.ReplicasIn(directory) + (chosen == chosen_.end() ? 0 : chosen->second);
     const int64_t room = knows_space ? disk.usable_bytes() / kBytesOfReplica : 0;
-    const std::tuple rank(outdated.contains(directory), reports_.IsSlow(broker.id, directory),
+    const std::tuple rank(outdated.contains(directory), reports_.IsDelayed(broker.id, directory),
                           disk.cordoned(), disk.nearly_full(), replicas - room);
     if (best != nullptr && rank >= lowest) continue;
     best = &directory;
