@@ -66,6 +66,39 @@ MetadataPosition CommittedIn(const RaftNode& raft) {
   return {committed.term, committed.end};
 }
 
+// The topics that the committed log deletes from shortly before `image` on. The last process may
+// have ended before it removed their logs, and no delta tells of a deletion that the stored image
+// includes, or of a topic that is created and deleted within one delta.
+absl::StatusOr<MetadataDelta> RecentDeletions(const RaftNode& raft, const MetadataImage& image) {
+  constexpr int64_t kRecordsBefore = 10'000;
+  const Offset end(CommittedIn(raft).end.value());
+  MetadataDelta delta;
+  const auto take = [&](LogIndex index, std::string_view bytes) {
+    pb::MetadataRecord record;
+    // A rescue may undo a deletion.
+    if (RescuesBefore(index) == RescuesBefore(image.index()) &&
+        record.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())) &&
+        record.remove_topic().topic_id().size() == 16) {
+      delta.topics_deleted.insert(Uuid::FromBytes(record.remove_topic().topic_id()));
+    }
+    return absl::OkStatus();
+  };
+  Offset next =
+      std::max(raft.log().log_start_offset(), Offset(image.index().value() - kRecordsBefore));
+  while (next < end) {
+    Q_ASSIGN_OR_RETURN(const LogReadResult read, raft.log().Read(next, end, 1 << 20, true));
+    Q_ASSIGN_OR_RETURN(const std::string bytes, read.ToBytes());
+    if (read.next_offset <= std::exchange(next, read.next_offset)) break;
+    for (std::string_view rest = bytes; !rest.empty();) {
+      Q_ASSIGN_OR_RETURN(const RecordBatchView batch, RecordBatchView::Parse(rest));
+      if (!batch.VerifyCrc()) return absl::DataLossError("a batch has a wrong checksum");
+      if (!batch.is_control()) Q_RETURN_IF_ERROR(MetadataBatchView(batch).ForEachRecord(take));
+      rest.remove_prefix(static_cast<size_t>(batch.size_bytes()));
+    }
+  }
+  return delta;
+}
+
 }  // namespace
 
 // Joins Raft to what stands on it: committed batches go to the image loader, a new leader is made
@@ -275,7 +308,15 @@ absl::Status Node::StartControl() {
     bridge_->StartController(controller, seams_.control_loop, seams_.control_random, raft_.get(),
                              seams_.rpc_server, seams_.clock, seams_.control_network);
   }
-  if (config_.is_broker) MakeBroker();
+  if (config_.is_broker) {
+    MakeBroker();
+    const ImagePtr first = stored != nullptr ? stored : std::make_shared<const MetadataImage>();
+    // After an error, such logs are quarantined.
+    seams_.data_loop->Post(
+        [this, first, delta = RecentDeletions(*raft_, *first).value_or(MetadataDelta())] {
+          broker_->replicas().NoteDeletions(*first, delta);
+        });
+  }
   if (config_.controller_listener && config_.is_controller) {
     Q_RETURN_IF_ERROR(seams_.rpc_server->Start(config_.controller_listener->bind));
   }

@@ -2,8 +2,12 @@
 import itertools
 import json
 import os
+import pathlib
+import shutil
 import subprocess
 import threading
+
+import pytest
 
 from cli.support.commands import FAILED, FINDINGS, on
 from harness.brokers import Brokers
@@ -35,6 +39,28 @@ def test_the_largest_topic_comes_back(fixture):
     _, out, err = quorate("consume", "wide", "--partition", "9999", "--from-beginning",
                           "--exit-at-end", "--bootstrap-server", cluster.servers)
     check(out == "a\nb\n", out + err)
+
+
+@pytest.mark.parametrize("has_stored_image", [True, False])
+def test_a_crash_right_after_a_deletion_leaves_no_logs(fixture, has_stored_image):
+    """The node has committed the deletion, and its disk stalls before it can remove the log."""
+    metadata = os.path.join(fixture.directory, "metadata")
+    node = fixture.node(extra=[f"metadata.log.dir={metadata}"])
+    data = os.path.realpath(node.data)
+    node.start(env=fixture.preloaded("slow_disk") | {"QUORATE_SLOW_DISK": data})
+    produce_lines(node, "orders", ["a"])
+    store = pathlib.Path(metadata, "__metadata_image")
+    pathlib.Path(f"{data}.stalled").touch()
+    on(node, "topic", "delete", "orders", "--now", "--yes")
+    create(node, "later")
+    eventually(lambda: any(b"later" in log.read_bytes() for log in store.glob("*.log")),
+               "the image is not stored")
+    node.kill()
+    check(os.path.isdir(f"{data}/orders-0"), "the log was removed before the crash")
+    if not has_stored_image:
+        shutil.rmtree(store)
+    node.start()
+    eventually(lambda: not list(node.data_dir.glob("orders-0*")), "the log stays", 10)
 
 
 def test_a_deleted_topic_comes_back_after_a_kill(fixture):
