@@ -114,5 +114,31 @@ TEST_F(StarvedTest, AVoteThatFoundNoSpaceDoesNotLookWrittenAfterAShutdown) {
   EXPECT_TRUE(cluster_.raft(follower_).persisting());
 }
 
+TEST_F(StarvedTest, RecordsWhoseSyncHasFailedAreDurableOnlyOnceTheyAreWrittenAgain) {
+  MemoryFileSystem& files = cluster_.node(follower_).files;
+  const LogIndex synced = cluster_.raft(follower_).core().durable_end();
+  files.faults().is_unwritable = [](std::string_view path) { return path.ends_with(".log"); };
+  const std::string record(40'000, 'a');
+  ASSERT_TRUE(cluster_.Propose(leader_, {record}).ok());
+  ASSERT_TRUE(cluster_.world.RunUntil([this] { return !cluster_.node(follower_).fatal.empty(); },
+                                      Millis(1000)));
+  cluster_.node(follower_).fatal.clear();
+  cluster_.Kill(follower_);
+  files.faults().is_unwritable = nullptr;
+  files.faults().full = true;
+  ASSERT_EQ(cluster_.Start(follower_), absl::OkStatus());
+  cluster_.world.RunFor(Millis(3000));
+  EXPECT_GT(cluster_.raft(follower_).core().log_end(), synced);
+  EXPECT_LE(cluster_.raft(follower_).core().durable_end(), synced);
+  files.faults().full = false;
+  ASSERT_TRUE(cluster_.world.RunUntil(
+      [&] { return cluster_.raft(follower_).core().durable_end() > synced; }, Millis(3000)));
+  cluster_.world.RunFor(Millis(1000));
+  cluster_.PowerCut(follower_);
+  ASSERT_EQ(cluster_.Start(follower_), absl::OkStatus());
+  EXPECT_GT(cluster_.raft(follower_).core().log_end(), synced);
+  ExpectAllWell({record});
+}
+
 }  // namespace
 }  // namespace quorate

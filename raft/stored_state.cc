@@ -136,6 +136,7 @@ absl::StatusOr<raft::InitialState> InitialStateOf(
   if (hard_state) initial.hard_state = *hard_state;
   initial.log_start = LogIndex(log.log_start_offset().value());
   initial.log_end = LogIndex(log.end_offset().value());
+  initial.durable_end = std::max(initial.log_start, LogIndex(log.flushed_end_offset().value()));
   initial.snapshot = stored.snapshots->newest();
   Term before_start(0);
   for (const raft::SnapshotId& snapshot : stored.snapshots->snapshots()) {
@@ -186,7 +187,12 @@ absl::Status CheckSeen(const RaftConfig& config, FileSystem* file_system,
 
 absl::Status CheckCommitPoint(const RaftConfig& config, const StoredState& stored) {
   const Offset committed = stored.commit_point->point();
-  if (committed <= stored.log->end_offset()) return absl::OkStatus();
+  if (committed <= stored.log->end_offset()) {
+    // If an earlier sync of the file has failed, the next one would write nothing.
+    if (committed > Offset(0))
+      IgnoreError(stored.commit_point->Write(committed), "the next commit writes it");
+    return absl::OkStatus();
+  }
   if (config.is_controller) {
     return absl::DataLossError(absl::StrFormat(
         "%s: the log ends at %d, but had committed records up to %d", stored.log->directory(),

@@ -62,10 +62,13 @@ class Log {
   // everything after it, valid or not, is removed for good. Indexes, epochs, producer state and the
   // transaction index are rebuilt for what was read.
   // BLOCKS: recovery reads at most the segments above the recovery point.
-  // DURABLE: when OK, the removed batches cannot come back, and the rest of the log is flushed.
+  // DURABLE: when OK, the removed batches cannot come back. Those above the recovery point are
+  // written again and flushed. Without space for that, flushed_end_offset() stays at the recovery
+  // point, and appends and flushes return kResourceExhausted until one of them has made up for it.
   // ERRORS: kDataLoss (with file and position): there is damage below the recovery point, or the
   // log ends below it or below the log start, or a segment is missing; no record is changed then.
-  // kFailedPrecondition: the directory belongs to another topic id. Else as FileSystem.
+  // kFailedPrecondition: the directory belongs to another topic id. kUnavailable: a write or a sync
+  // has failed. Else as FileSystem.
   static absl::StatusOr<std::unique_ptr<Log>> Open(FileSystem* file_system, std::string directory,
                                                    const LogOpenOptions& options);
   ~Log();

@@ -39,6 +39,32 @@ class LogRecoveryTest : public testing::Test {
     ASSERT_TRUE(log_->Flush().ok());
     ASSERT_TRUE(log_->TruncateTo(Offset(2)).ok());
   }
+  // The process ends after the sync of the records from 1 to 300, in several pages, has failed.
+  void FailSyncAndKill() {
+    options_.config.flush_mark = true;
+    options_.topic_id = Uuid({7});
+    ASSERT_TRUE(Open(true).ok());
+    Append(1);
+    ASSERT_TRUE(log_->Flush().ok());
+    Append(299);
+    files_.faults().failing_syncs = 1;
+    ASSERT_FALSE(log_->Flush().ok());
+    log_.reset();
+    files_.Kill();
+  }
+  void ExpectAfterPowerLoss(int64_t end) {
+    log_.reset();
+    SeededRandom random(1);
+    files_.Crash(random);
+    ASSERT_EQ(Open(false), absl::OkStatus());
+    EXPECT_EQ(RecordsOf(*log_), Numbers(0, end));
+  }
+  // `op` fails on segments, with `error`.
+  void FailSegments(MemoryFileSystem::Op op, const absl::Status& error) {
+    files_.set_hook([op, error](MemoryFileSystem::Op tried, const std::string& path) {
+      return tried == op && path.ends_with(".log") ? error : absl::OkStatus();
+    });
+  }
   static Records Numbers(int64_t from, int64_t to) {
     Records records;
     for (; from < to; ++from) records.emplace_back(from, std::to_string(from));
@@ -652,6 +678,85 @@ TEST_F(LogRecoveryTest, OpeningNeedsNoSpace) {
   ASSERT_TRUE(Open(true).ok());
   EXPECT_EQ(log_->end_offset(), Offset(10));
   EXPECT_EQ(log_->latest_epoch(), LeaderEpoch(2));
+}
+
+TEST_F(LogRecoveryTest, BatchesWhoseSyncHasFailedAreWrittenAgain) {
+  FailSyncAndKill();
+  ASSERT_TRUE(Open(false).ok());
+  EXPECT_EQ(log_->flushed_end_offset(), Offset(300));
+  ExpectAfterPowerLoss(300);
+}
+
+TEST_F(LogRecoveryTest, WithoutSpaceToWriteThemAgainTheyAreKeptButNotFlushed) {
+  absl::Status no_space_in_sync = absl::DataLossError("full");
+  no_space_in_sync.SetPayload(kNoSpacePayload, absl::Cord("1"));
+  for (const bool fails_in_sync : {false, true}) {
+    log_.reset();
+    files_.Wipe();
+    FailSyncAndKill();
+    FailSegments(fails_in_sync ? MemoryFileSystem::Op::kSync : MemoryFileSystem::Op::kWrite,
+                 fails_in_sync ? no_space_in_sync : absl::ResourceExhaustedError("full"));
+    ASSERT_EQ(Open(false), absl::OkStatus());
+    EXPECT_EQ(RecordsOf(*log_), Numbers(0, 300));
+    EXPECT_TRUE(absl::IsResourceExhausted(log_->Flush()));
+    EXPECT_TRUE(absl::IsResourceExhausted(AppendAt(*log_, BatchOf({"x"})).status()));
+    EXPECT_EQ(log_->flushed_end_offset(), Offset(1));
+    files_.set_hook(nullptr);
+    Append(1);
+    ASSERT_TRUE(log_->Flush().ok());
+    ExpectAfterPowerLoss(301);
+  }
+}
+
+TEST_F(LogRecoveryTest, BatchesThatLeaveMemoryBeforeTheyAreWrittenAgainFailTheLog) {
+  FailSyncAndKill();
+  FailSegments(MemoryFileSystem::Op::kWrite, absl::ResourceExhaustedError("full"));
+  ASSERT_TRUE(Open(false).ok());
+  files_.set_hook(nullptr);
+  const auto file = *files_.Open(kFirst, OpenMode::kWrite);
+  ASSERT_TRUE(file->Sync().ok());  // The refused write has left some dirty pages.
+  files_.DropPages();
+  EXPECT_FALSE(log_->Flush().ok());
+  EXPECT_FALSE(log_->failure().ok());
+  EXPECT_EQ(log_->flushed_end_offset(), Offset(1));
+}
+
+TEST_F(LogRecoveryTest, AFailedSyncInRecoveryIsNoCorruption) {
+  FailSyncAndKill();
+  files_.faults().is_unwritable = IsTopicSegment;
+  EXPECT_TRUE(absl::IsUnavailable(Open(false)));
+}
+
+TEST_F(LogRecoveryTest, SmallFilesWhoseSyncHasFailedAreWrittenAgain) {
+  options_.topic_id = Uuid({7});
+  for (int round = 0; round < 20; ++round) {
+    log_.reset();
+    files_.Wipe();
+    ASSERT_TRUE(Open(true).ok());
+    Append(1);
+    ASSERT_TRUE(log_->FollowCompaction(Offset(9), Offset(0)).ok());
+    for (const char* name : {kPartitionMetadataName, kCompactionMarksName}) {
+      files_.faults().failing_syncs = 1;
+      ASSERT_FALSE((*files_.Open(std::string(kDir) + "/" + name, OpenMode::kWrite))->Sync().ok());
+    }
+    log_.reset();
+    files_.Kill();
+    ASSERT_TRUE(Open(false).ok());
+    ExpectAfterPowerLoss(1);
+    EXPECT_EQ(log_->compaction().gaps_to, Offset(9));
+  }
+}
+
+TEST_F(LogRecoveryTest, ZerosThatReturnBehindASealedSegmentDoNotEndTheLog) {
+  Append(2);
+  ASSERT_TRUE(log_->Roll(0).ok());
+  Append(1);
+  log_.reset();
+  files_.Kill();
+  ASSERT_TRUE((*files_.Open(kFirst, OpenMode::kWrite))->Truncate(4096).ok());
+  ASSERT_TRUE(Open(false, 2).ok());
+  EXPECT_EQ(files_.ReadFile(kFirst)->size(), static_cast<size_t>(2 * BatchBytes()));
+  ExpectAfterPowerLoss(3);
 }
 
 }  // namespace

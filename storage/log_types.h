@@ -284,8 +284,9 @@ class FlushJob {
   // Makes everything below target() durable.
   // BLOCKS: up to seconds.
   absl::Status Run() const;
-  // Run in two halves, for many logs that share their syncs. FileSystem::SyncAll has to follow
-  // each. The first writes the small files under temporary names, and the second renames them.
+  // Run in two halves, for many logs whose syncs a FileSystem::SyncAll after each makes cheap. The
+  // first writes the small files under temporary names. The second syncs all files and renames
+  // those. A sync of the log's directory and its parent has to follow.
   absl::Status WriteAside();
   absl::Status Install() const;
   // Exclusive end of what this flush covers.
@@ -313,7 +314,6 @@ class FlushJob {
   Offset times_checked_{0};
   std::vector<Offset> sealed_;     // whose indexes are in contents_
   std::vector<Offset> snapshots_;  // that are in contents_
-  bool has_records_ = false;       // that are not flushed
   bool metadata_ = false;          // partition.metadata is in contents_
 };
 

@@ -64,7 +64,8 @@ bool ContradictsEpochs(const Segments& segments, Offset begin, Offset end,
   return difference_at(end - 1) != 0 || difference_at(begin) < 0;
 }
 
-absl::Status ReadBack::Run(Offset from) {
+absl::Status ReadBack::Run(Offset from, Offset flushed) {
+  flushed_ = flushed;
   end_ = from;
   last_epoch_ = epochs_->latest_epoch().value_or(kNoLeaderEpoch);
   for (auto it = segments_.find(from); it != segments_.end() && !bad_.has_value(); ++it) {
@@ -93,6 +94,10 @@ absl::Status ReadBack::ReadSegment(Segment* segment) {
                           ? std::string(reader.bad())
                           : Misfit(reader.batch(), *segment, reader.position());
     if (found == BatchReader::Found::kBad || !why.empty()) {
+      // The next segment continues the log, so these bytes are no records. A roll had cut them off,
+      // and the write-ahead log has acknowledged later records before that cut was synced.
+      if (end_ >= flushed_ && end_ > segment->base() && segments_.contains(end_))
+        return segment->TruncateAt(reader.position(), config_.index_interval_bytes);
       Q_ASSIGN_OR_RETURN(const std::optional<int64_t> next,
                          MaybeSkip(segment, reader.position(), why));
       if (next.has_value()) {
@@ -107,6 +112,8 @@ absl::Status ReadBack::ReadSegment(Segment* segment) {
     if (last_epoch_ >= LeaderEpoch(0)) epochs_->Assign(last_epoch_, batch.base_offset());
     segment->NoteScanned(BatchFacts::Of(batch, reader.position()), config_.index_interval_bytes);
     end_ = batch.next_offset();
+    if (end_ > flushed_ && !MUTANT("trust-readable-pages"))
+      segment->NoteUnflushed(reader.position());
     bytes_read_ += batch.size_bytes();
   }
 }
@@ -115,8 +122,8 @@ absl::StatusOr<std::optional<int64_t>> ReadBack::MaybeSkip(Segment* segment, int
                                                            std::string_view why) {
   const auto following = segments_.upper_bound(segment->base());
   const Offset flushed =
-      following == segments_.end() ? skips_below_ : std::min(skips_below_, following->first);
-  if (end_ >= flushed) return std::nullopt;
+      following == segments_.end() ? flushed_ : std::min(flushed_, following->first);
+  if (skipped_ == nullptr || end_ >= flushed) return std::nullopt;
   Q_ASSIGN_OR_RETURN(std::optional<CorruptRange> range,
                      FindCorruptRange(*segment, position, end_, flushed, why));
   if (!range.has_value()) return std::nullopt;
@@ -148,14 +155,14 @@ std::string ReadBack::Misfit(const RecordBatchView& batch, const Segment& segmen
   return {};
 }
 
-absl::Status ReadBack::CheckReaches(Offset flushed) const {
-  if (end_ >= flushed) return absl::OkStatus();
+absl::Status ReadBack::CheckReachesFlushed() const {
+  if (end_ >= flushed_) return absl::OkStatus();
   const Segment& where = bad_.has_value() ? *bad_->segment : *segments_.rbegin()->second;
   return absl::DataLossError(absl::StrFormat(
       "%s: damaged at byte %d (%s): the log ends at offset %d, but was flushed up to %d",
       where.PathOf(".log"), bad_.has_value() ? bad_->position : where.size(),
       bad_.has_value() && !bad_->why.empty() ? bad_->why : "file ends", end_.value(),
-      flushed.value()));
+      flushed_.value()));
 }
 
 }  // namespace quorate

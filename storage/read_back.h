@@ -65,20 +65,19 @@ class ReadBack {
   using EpochFor = std::function<std::optional<LeaderEpoch>(Offset)>;
   void ExpectEpochs(EpochFor epoch_for) { epoch_for_ = std::move(epoch_for); }
 
-  // Batches below `flushed` that are corrupt are skipped where possible, and added to `skipped`.
-  void SkipCorrupt(Offset flushed, std::vector<CorruptRange>* skipped) {
-    skips_below_ = flushed;
-    skipped_ = skipped;
-  }
+  // Flushed batches that are corrupt are skipped where possible, and added to `skipped`.
+  void SkipCorrupt(std::vector<CorruptRange>* skipped) { skipped_ = skipped; }
 
   // Reads from the segment with base `from` to the end, or to the first bad batch, which is not an
-  // error. REQUIRES: there is such a segment. BLOCKS. ERRORS: as File.
-  absl::Status Run(Offset from);
+  // error. `flushed`: the recovery point. The segments learn which batches lie above it, and lose
+  // what an unsynced cut has left behind their last batch.
+  // REQUIRES: there is such a segment. BLOCKS. ERRORS: as File.
+  absl::Status Run(Offset from, Offset flushed);
 
-  // OK if the log is whole up to `flushed`, exclusive.
+  // OK if the log is whole up to the recovery point.
   // ERRORS: kDataLoss with file and position: the bad batch had been flushed, so it is not a torn
   // tail.
-  absl::Status CheckReaches(Offset flushed) const;
+  absl::Status CheckReachesFlushed() const;
 
   // One past the last record that is good.
   Offset end() const { return end_; }
@@ -108,8 +107,8 @@ class ReadBack {
   const Offset gaps_to_;
   LeaderEpochCache* const epochs_;
   EpochFor epoch_for_;  // may be empty
-  Offset skips_below_{0};
-  std::vector<CorruptRange>* skipped_ = nullptr;
+  Offset flushed_{0};
+  std::vector<CorruptRange>* skipped_ = nullptr;  // null: nothing is skipped
   Offset end_{0};
   LeaderEpoch last_epoch_ = kNoLeaderEpoch;
   std::optional<Bad> bad_;

@@ -117,6 +117,7 @@ absl::Status Segment::Reserve(int64_t bytes, int64_t largest, int64_t most_end) 
 }
 
 absl::Status Segment::Write(std::span<const std::string_view> pieces, bool* broken) {
+  QCHECK(!needs_rewrite());
   *broken = false;
   dirty_ = true;
   absl::Status status = file_->WriteAt(size_, pieces);
@@ -271,6 +272,7 @@ absl::Status Segment::TruncateAt(int64_t position, int32_t index_interval_bytes,
   Q_RETURN_IF_ERROR(file_->Sync());
   size_ = position;
   reserved_end_ = position;
+  if (position <= rewrite_from_) rewrite_from_ = INT64_MAX;
   zeros_.OnCut();
   index_.TruncateToPosition(position);
   // Time entries may lie behind the last indexed batch; what they stood for is scanned again.

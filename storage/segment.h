@@ -6,12 +6,14 @@
 // Thread-compatible: owned by its Log. Format: storage/FORMAT.md#segments.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <optional>
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -180,6 +182,17 @@ class Segment {
     bytes_since_index_ = int64_t{INT32_MAX} + 1;
   }
 
+  // The batches from `position` on may be in the page cache alone (rewrite.h).
+  void NoteUnflushed(int64_t position) { rewrite_from_ = std::min(rewrite_from_, position); }
+  bool needs_rewrite() const { return rewrite_from_ < size_; }
+  int64_t rewrite_from() const { return rewrite_from_; }
+  // They were written again and synced through `file`.
+  void OnRewritten(std::shared_ptr<File> file) {
+    file_ = std::move(file);
+    rewrite_from_ = INT64_MAX;
+    dirty_ = false;
+  }
+
   // --- Flush ---
 
   // The file has unsynced bytes.
@@ -245,7 +258,8 @@ class Segment {
   const Offset base_;
   Offset end_;
   int64_t size_ = 0;
-  int64_t reserved_end_ = 0;  // disk space is reserved up to here
+  int64_t reserved_end_ = 0;          // disk space is reserved up to here
+  int64_t rewrite_from_ = INT64_MAX;  // see NoteUnflushed
   ZerosAhead zeros_;
   bool sealed_ = false;
   bool dirty_ = false;

@@ -3,6 +3,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <glog/logging.h>
 #include <sys/file.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
@@ -299,8 +300,10 @@ absl::Status PosixFileSystem::SyncDirectory(const std::string& path) {
 absl::Status PosixFileSystem::SyncAll(const std::string& path,
                                       std::span<const std::string> /*names*/) {
   Q_ASSIGN_OR_RETURN(const Descriptor directory, OpenDescriptor(path, O_RDONLY | O_DIRECTORY));
-  if (syncfs(directory.get()) == 0) return absl::OkStatus();
-  return SyncError("syncfs", path);
+  // The result says nothing about our files: some file systems hide errors, and the others report
+  // those of any file. Each file keeps its error for its own sync.
+  if (syncfs(directory.get()) != 0) PLOG(WARNING) << path << ": syncfs";
+  return absl::OkStatus();
 }
 
 absl::StatusOr<std::unique_ptr<FileLock>> PosixFileSystem::Lock(const std::string& path) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <utility>
 
 #include "absl/strings/str_format.h"
 #include "base/check.h"
@@ -35,6 +36,23 @@ absl::Status Gone() { return absl::InternalError("the process is gone"); }
 
 absl::Status NotFound(const std::string& path) {
   return absl::NotFoundError(path + ": no such file or directory");
+}
+
+void CopyDirtyPages(SimInode& inode) {
+  const auto size = static_cast<int64_t>(inode.current.size());
+  inode.durable.resize(inode.current.size(), '\0');
+  for (int64_t page : inode.dirty_pages) {
+    int64_t begin = page * kPage;
+    int64_t end = std::min(begin + kPage, size);
+    if (inode.unwritten_pages.erase(page) == 0) {  // The disk has the rest of the page.
+      begin = std::max(begin, inode.dirty_begin);
+      end = std::min(end, inode.dirty_end);
+    }
+    if (begin >= end) continue;
+    std::memcpy(inode.durable.data() + begin, inode.current.data() + begin,
+                static_cast<size_t>(end - begin));
+  }
+  inode.ForgetDirty();
 }
 
 }  // namespace
@@ -111,18 +129,10 @@ class SimDisk::OpenFile final : public File, private FilePages {
 
   absl::Status Sync() override {
     if (Dead()) return Gone();
-    Q_RETURN_IF_ERROR(disk_.Change(DiskChange::kSync, path_));
-    disk_.CountSync();
-    if (disk_.faults_.lying_syncs) return absl::OkStatus();
-    if (disk_.faults_.failing_syncs > 0) {
-      --disk_.faults_.failing_syncs;
-      disk_.LosePages(*inode_);
-      return absl::DataLossError(path_ + ": input/output error");
-    }
-    if (!inode_->dirty_pages.empty() || inode_->durable.size() != inode_->current.size()) {
-      CopyDirtyPages();
-    }
-    return absl::OkStatus();
+    Q_RETURN_IF_ERROR(disk_.WriteBack(path_, *inode_));
+    if (!std::exchange(inode_->has_hidden_error, false)) return absl::OkStatus();
+    disk_.failed_sync_in_ = generation_;
+    return absl::DataLossError(path_ + ": input/output error");
   }
 
   absl::Status Truncate(int64_t size) override {
@@ -198,18 +208,6 @@ class SimDisk::OpenFile final : public File, private FilePages {
       inode_->dirty_pages.insert(page);
     }
   }
-  void CopyDirtyPages() {
-    const auto size = static_cast<int64_t>(inode_->current.size());
-    inode_->durable.resize(inode_->current.size(), '\0');
-    for (int64_t page : inode_->dirty_pages) {
-      const int64_t begin = std::max(page * kPage, inode_->dirty_begin);
-      const int64_t end = std::min({(page + 1) * kPage, inode_->dirty_end, size});
-      if (begin >= end) continue;
-      std::memcpy(inode_->durable.data() + begin, inode_->current.data() + begin,
-                  static_cast<size_t>(end - begin));
-    }
-    inode_->ForgetDirty();
-  }
 
   SimDisk& disk_;
   const std::string path_;
@@ -280,6 +278,27 @@ absl::Status SimDisk::CheckSpace(const std::string& path, const SimInode& inode,
   return fits ? absl::OkStatus() : absl::ResourceExhaustedError(path + ": no space left on device");
 }
 
+absl::Status SimDisk::CheckSpaceForName(const std::string& path) const {
+  return faults_.names_need_space ? CheckSpace(path, SimInode(), kPage) : absl::OkStatus();
+}
+
+absl::Status SimDisk::WriteBack(const std::string& path, SimInode& inode) {
+  Q_RETURN_IF_ERROR(Change(DiskChange::kSync, path));
+  CountSync();
+  if (faults_.lying_syncs) return absl::OkStatus();
+  const bool is_unwritable =
+      !inode.dirty_pages.empty() && faults_.is_unwritable && faults_.is_unwritable(path);
+  if (faults_.failing_syncs == 0 && !is_unwritable) {
+    CopyDirtyPages(inode);
+    return absl::OkStatus();
+  }
+  if (faults_.failing_syncs > 0) --faults_.failing_syncs;
+  inode.unwritten_pages.insert(inode.dirty_pages.begin(), inode.dirty_pages.end());
+  inode.has_hidden_error = true;
+  LosePages(inode);
+  return absl::OkStatus();
+}
+
 int64_t SimDisk::used_bytes() const {
   int64_t bytes = 0;
   for (const auto& [path, inode] : current_) bytes += static_cast<int64_t>(inode->current.size());
@@ -320,8 +339,6 @@ void SimDisk::LosePages(SimInode& inode) {
     }
   }
   inode.ForgetDirty();
-  inode.current = inode.durable;
-  inode.reserved = 0;
 }
 
 void SimDisk::Crash() {
@@ -337,7 +354,10 @@ void SimDisk::Crash() {
   for (const auto& [path, inode] : current_) {
     // A directory that was removed or renamed comes back with the files that did.
     for (std::string up(Parent(path)); directories_.insert(up).second;) up = Parent(up);
-    if (seen.insert(inode.get()).second) LosePages(*inode);
+    if (!seen.insert(inode.get()).second) continue;
+    LosePages(*inode);
+    inode->current = inode->durable;
+    inode->reserved = 0;
   }
   DropPages();
 }
@@ -345,8 +365,14 @@ void SimDisk::Crash() {
 void SimDisk::DropPages() {
   for (const auto& [path, inode] : current_) {
     for (int64_t page = 0; page * kPage < std::ssize(inode->current); ++page) {
-      if (!inode->dirty_pages.contains(page)) inode->cold_pages.insert(page);
+      if (inode->dirty_pages.contains(page)) continue;
+      inode->cold_pages.insert(page);
+      if (inode->unwritten_pages.erase(page) == 0) continue;
+      const auto begin = static_cast<size_t>(page * kPage);
+      for (size_t at = begin; at < std::min<size_t>(begin + kPage, inode->current.size()); ++at)
+        inode->current[at] = at < inode->durable.size() ? inode->durable[at] : '\0';
     }
+    inode->has_hidden_error = false;
   }
 }
 
@@ -466,6 +492,7 @@ absl::StatusOr<std::shared_ptr<File>> SimDisk::Open(const std::string& raw, Open
     if (absl::Status status = CheckParent(path); !status.ok()) return status;
     inode = std::make_shared<SimInode>();
     Q_RETURN_IF_ERROR(CheckSpace(path, *inode, 0));
+    Q_RETURN_IF_ERROR(CheckSpaceForName(path));
     Q_RETURN_IF_ERROR(Change(DiskChange::kOpenNew, path));
     Record({NameChange::Kind::kLink, path, "", inode});
   }
@@ -481,6 +508,7 @@ absl::Status SimDisk::CreateDirectories(const std::string& raw) {
     if (current_.contains(path)) {
       return absl::AlreadyExistsError(path + ": a file is in the way");
     }
+    Q_RETURN_IF_ERROR(CheckSpaceForName(path));
     Q_RETURN_IF_ERROR(Ask(DiskChange::kMkdir, path));
     directories_.insert(path);
   }
@@ -556,6 +584,7 @@ absl::Status SimDisk::Rename(const std::string& raw_from, const std::string& raw
   const std::string to = Normal(raw_to);
   if (absl::Status status = CheckParent(to); !status.ok()) return status;
   if (!current_.contains(from) && !directories_.contains(from)) return NotFound(from);
+  Q_RETURN_IF_ERROR(CheckSpaceForName(to));
   Q_RETURN_IF_ERROR(Change(DiskChange::kRename, from));
   if (current_.contains(from)) {
     Record({NameChange::Kind::kRename, from, to, nullptr});
@@ -598,6 +627,19 @@ absl::Status SimDisk::SyncDirectory(const std::string& raw) {
   pending_.erase(pending_.begin(), pending_.begin() + static_cast<ptrdiff_t>(count));
   CountSync();
   return absl::OkStatus();
+}
+
+absl::Status SimDisk::SyncAll(const std::string& path, std::span<const std::string> names) {
+  for (const std::string& name : names) {
+    const std::string directory = Normal(path) + "/" + name;
+    Q_ASSIGN_OR_RETURN(const std::vector<std::string> files, List(directory));
+    for (const std::string& file : files) {
+      const auto found = current_.find(directory + "/" + file);
+      if (found != current_.end()) Q_RETURN_IF_ERROR(WriteBack(found->first, *found->second));
+    }
+    Q_RETURN_IF_ERROR(SyncDirectory(directory));
+  }
+  return SyncDirectory(path);
 }
 
 absl::StatusOr<std::unique_ptr<FileLock>> SimDisk::Lock(const std::string& raw) {
@@ -658,6 +700,11 @@ absl::Status SimFileSystem::Rename(const std::string& from, const std::string& t
 absl::Status SimFileSystem::SyncDirectory(const std::string& path) {
   Q_RETURN_IF_ERROR(MayOpen(path));
   return disk_.SyncDirectory(path);
+}
+
+absl::Status SimFileSystem::SyncAll(const std::string& path, std::span<const std::string> names) {
+  Q_RETURN_IF_ERROR(MayOpen(path));
+  return disk_.SyncAll(path, names);
 }
 
 absl::StatusOr<std::unique_ptr<FileLock>> SimFileSystem::Lock(const std::string& path) {

@@ -9,6 +9,9 @@
 // each of its 512-byte sectors by a coin; the size is the old one, the new one or one between.
 // Directories themselves, and their renames, are durable at once. After a crash no page is in
 // memory (FilePages).
+// A sync that fails treats the disk like a crash, but memory keeps the pages, as Linux does: they
+// can be read, and no later sync writes them unless they are written again. SyncAll hides such a
+// failure, which the file's own next Sync reports.
 #pragma once
 
 #include <cstdint>
@@ -36,7 +39,9 @@ struct SimInode {
   std::set<int64_t> dirty_pages;    // written since the last sync ...
   int64_t dirty_begin = INT64_MAX;  // ... within these bytes
   int64_t dirty_end = 0;
-  std::set<int64_t> cold_pages;  // not in memory
+  std::set<int64_t> cold_pages;       // not in memory
+  std::set<int64_t> unwritten_pages;  // clean in memory, although their sync has failed
+  bool has_hidden_error = false;      // of a SyncAll
   std::vector<std::weak_ptr<SimMapping>> mappings;
 
   void ForgetDirty() {
@@ -61,10 +66,14 @@ enum class DiskChange {
 
 // Faults of a disk, set by the simulation.
 struct DiskFaults {
-  bool full = false;                      // writes and creations fail with kResourceExhausted
-  int64_t capacity = INT64_MAX;           // bytes of all files together, reserved ones included
+  bool full = false;             // writes and creations fail with kResourceExhausted
+  int64_t capacity = INT64_MAX;  // bytes of all files together, reserved ones included
+  // Without a free page, creations of files and directories and renames fail too, as on XFS.
+  bool names_need_space = false;
   std::set<std::string> unreadable = {};  // files whose reads fail with kDataLoss
-  int failing_syncs = 0;     // the next so many Syncs fail with kDataLoss, and lose their pages
+  int failing_syncs = 0;                  // the next so many Syncs fail with kDataLoss
+  // So do all syncs that have pages to write to a file whose path this accepts. May be empty.
+  std::function<bool(std::string_view path)> is_unwritable;
   bool lying_syncs = false;  // syncs succeed, and nothing of it is on the disk
   int failing_writes = 0;    // the same for writes to segments, which may write a part
   int failing_reads = 0;     // the next so many reads of files fail with kDataLoss; negative: all
@@ -84,7 +93,7 @@ class SimDisk {
   void Crash();
   // Only the process dies: everything written stays, locks are released.
   void ProcessDied();
-  // Memory drops all pages that the disk has.
+  // Memory drops all clean pages. Those that a failed sync has left are lost, with hidden errors.
   void DropPages();
   // Removes all files and directories but those that are, or lie in, one of `kept`, for good.
   // Nobody has a file open.
@@ -129,6 +138,8 @@ class SimDisk {
   uint64_t syncs() const { return syncs_; }
   // Pages of which a part survived a crash.
   uint64_t torn_pages() const { return torn_pages_; }
+  // Whether a sync has returned an error of DiskFaults to the present process.
+  bool has_failed_sync() const { return failed_sync_in_ == generation_; }
   uint64_t failed_reads() const { return failed_reads_; }
   // Reads of pages that were not in memory, which would have waited for a real disk.
   uint64_t cold_reads() const { return cold_reads_; }
@@ -153,6 +164,7 @@ class SimDisk {
   absl::Status RemoveTree(const std::string& path);
   absl::Status Rename(const std::string& from, const std::string& to);
   absl::Status SyncDirectory(const std::string& path);
+  absl::Status SyncAll(const std::string& path, std::span<const std::string> names);
   absl::StatusOr<std::unique_ptr<FileLock>> Lock(const std::string& path);
 
  private:
@@ -176,6 +188,10 @@ class SimDisk {
   absl::Status Change(DiskChange change, const std::string& path);
   // ERRORS: kResourceExhausted if `inode` cannot grow up to `end`.
   absl::Status CheckSpace(const std::string& path, const SimInode& inode, int64_t end) const;
+  // ERRORS: kResourceExhausted if no name can be added; see DiskFaults::names_need_space.
+  absl::Status CheckSpaceForName(const std::string& path) const;
+  // Writes the dirty pages to the disk. A failure is left in `inode`.
+  absl::Status WriteBack(const std::string& path, SimInode& inode);
   void CountSync();
   void Record(NameChange change);
   void LosePages(SimInode& inode);
@@ -192,6 +208,7 @@ class SimDisk {
   bool frozen_ = false;      // the machine is dying: nothing changes any more
   uint64_t syncs_ = 0;
   uint64_t torn_pages_ = 0;
+  uint64_t failed_sync_in_ = 0;  // a generation
   uint64_t failed_reads_ = 0;
   uint64_t cold_reads_ = 0;
 };
@@ -212,6 +229,7 @@ class SimFileSystem : public FileSystem {
   absl::Status RemoveTree(const std::string& path) override;
   absl::Status Rename(const std::string& from, const std::string& to) override;
   absl::Status SyncDirectory(const std::string& path) override;
+  absl::Status SyncAll(const std::string& path, std::span<const std::string> names) override;
   absl::StatusOr<std::unique_ptr<FileLock>> Lock(const std::string& path) override;
 
  protected:

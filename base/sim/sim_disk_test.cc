@@ -149,17 +149,58 @@ TEST_F(SimDiskTest, AWrittenAtomicallyFileIsOldOrNewWhereverTheMachineDies) {
   EXPECT_EQ(outcomes.size(), 2u);
 }
 
-TEST_F(SimDiskTest, AFailedSyncLosesPagesAndIsReported) {
-  std::set<std::string> outcomes;
-  for (uint64_t seed = 0; seed < 50; ++seed) {
+TEST_F(SimDiskTest, AFailedSyncLeavesItsPagesReadableUntilTheyLeaveMemory) {
+  for (const bool loses_power : {false, true}) {
+    std::set<std::string> outcomes;
+    for (uint64_t seed = 0; seed < 50; ++seed) {
+      Begin(seed, "aaa");
+      ASSERT_TRUE(Write(*file_, 0, "bbb").ok());
+      disk_->faults().failing_syncs = 1;
+      EXPECT_EQ(file_->Sync().code(), absl::StatusCode::kDataLoss);
+      EXPECT_TRUE(disk_->has_failed_sync());
+      EXPECT_TRUE(file_->Sync().ok());
+      EXPECT_EQ(Contents(), "bbb");
+      loses_power ? Crash() : disk_->DropPages();
+      outcomes.insert(Contents());
+    }
+    EXPECT_EQ(outcomes, (std::set<std::string>{"aaa", "bbb"}));
+  }
+}
+
+TEST_F(SimDiskTest, APageWhoseSyncHasFailedIsSyncedWholeAfterAnotherWrite) {
+  for (uint64_t seed = 0; seed < 20; ++seed) {
     Begin(seed, "aaa");
     ASSERT_TRUE(Write(*file_, 0, "bbb").ok());
     disk_->faults().failing_syncs = 1;
-    EXPECT_EQ(file_->Sync().code(), absl::StatusCode::kDataLoss);
-    EXPECT_TRUE(file_->Sync().ok());
-    outcomes.insert(Contents());
+    ASSERT_FALSE(file_->Sync().ok());
+    ASSERT_TRUE(Write(*file_, 2, "c").ok() && file_->Sync().ok());
+    Crash();
+    EXPECT_EQ(Contents(), "bbc");
   }
-  EXPECT_EQ(outcomes, (std::set<std::string>{"aaa", "bbb"}));
+}
+
+TEST_F(SimDiskTest, SyncAllHidesAnErrorThatTheFileReportsOnce) {
+  Begin(1, "aaa");
+  ASSERT_TRUE(fs_->CreateDirectories("/d/log").ok());
+  const auto file = *fs_->Open("/d/log/f", OpenMode::kCreate);
+  ASSERT_TRUE(Write(*file, 0, "bbb").ok());
+  disk_->faults().is_unwritable = [](std::string_view path) { return path == "/d/log/f"; };
+  EXPECT_TRUE(fs_->SyncAll("/d", std::vector<std::string>{"log"}).ok());
+  EXPECT_EQ(file->Sync().code(), absl::StatusCode::kDataLoss);
+  EXPECT_TRUE(file->Sync().ok());
+}
+
+TEST_F(SimDiskTest, AFullDiskMayRefuseNewNames) {
+  Begin(1, "abc");
+  disk_->faults().capacity = 100;
+  disk_->faults().names_need_space = true;
+  EXPECT_TRUE(absl::IsResourceExhausted(fs_->Open("/d/new", OpenMode::kCreate).status()));
+  EXPECT_TRUE(absl::IsResourceExhausted(fs_->CreateDirectories("/d/new")));
+  EXPECT_TRUE(absl::IsResourceExhausted(fs_->Rename("/d/f", "/d/new")));
+  disk_->faults().names_need_space = false;
+  EXPECT_TRUE(fs_->Rename("/d/f", "/d/new").ok());
+  disk_->faults().names_need_space = true;
+  EXPECT_TRUE(fs_->Remove("/d/new").ok());
 }
 
 TEST_F(SimDiskTest, AFullDiskRefusesWritesAndKeepsTheRest) {

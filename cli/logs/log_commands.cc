@@ -2,6 +2,10 @@
 #include "cli/logs/log_commands.h"
 
 #include <fcntl.h>
+#include <linux/securebits.h>
+#include <sys/fsuid.h>
+#include <sys/prctl.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -48,6 +52,27 @@ bool IsLockedByKafka(const std::string& path) {
   const bool is_locked = fcntl(descriptor, F_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
   close(descriptor);
   return is_locked;
+}
+
+// If root runs this thread, its new files then belong to the first owner of `paths` that is not
+// root, so that the node can still use them. Root keeps its access to all files.
+absl::Status CreateFilesForOwnerOf(const std::vector<std::string>& paths) {
+  if (geteuid() != 0) return absl::OkStatus();
+  for (const std::string& path : paths) {
+    struct stat found = {};
+    if (stat(path.c_str(), &found) != 0 || found.st_uid == 0) continue;
+    if (prctl(PR_SET_SECUREBITS, prctl(PR_GET_SECUREBITS) | SECBIT_NO_SETUID_FIXUP) == 0) {
+      setfsgid(found.st_gid);
+      setfsuid(found.st_uid);
+      // It reports no errors, only the previous value.
+      if (static_cast<uid_t>(setfsuid(found.st_uid)) == found.st_uid) return absl::OkStatus();
+    }
+    return absl::PermissionDeniedError(absl::StrFormat(
+        "%s belongs to user %d, who could not use files that root creates. Run the command as "
+        "that user",
+        path, found.st_uid));
+  }
+  return absl::OkStatus();
 }
 
 // The value in JSON.
@@ -187,6 +212,11 @@ class Inspection {
   absl::Status Check() {
     Q_ASSIGN_OR_RETURN(std::vector<std::string> logs, FindLogs());
     Q_RETURN_IF_ERROR(Lock());
+    if (options_.repairs && !options_.dry_run) {
+      // The top of a volume may belong to root, but the node has created the others.
+      Q_RETURN_IF_ERROR(CreateFilesForOwnerOf(
+          {directory_ + "/.lock", logs.empty() ? directory_ : logs.front(), directory_}));
+    }
     if (lock_ != nullptr && HasWal(files_, directory_)) {
       Q_ASSIGN_OR_RETURN(replay_, ReplayWalIntoPresentLogs(files_, directory_));
       if (!replay_->fault.empty()) {

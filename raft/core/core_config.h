@@ -58,7 +58,7 @@ struct CoreConfig {
   BugSwitches bugs;
 };
 
-// The state on the disk. The whole log is durable.
+// The state on the disk.
 struct InitialState {
   HardState hard_state;
   // A log that does not start at 0 starts at or below the end of `snapshot`, and term_starts knows
@@ -71,6 +71,8 @@ struct InitialState {
   std::optional<VoterHistory> voters;
   // The newest valid snapshot; all its records are committed. log_start <= end <= log_end.
   SnapshotId snapshot;
+  // In [log_start, log_end]; a Flushed event raises it. nullopt: the whole log is durable.
+  std::optional<LogIndex> durable_end = std::nullopt;
 };
 
 }  // namespace quorate::raft

@@ -13,12 +13,13 @@ RaftCore::RaftCore(const CoreConfig& config, InitialState initial)
       hard_(initial.hard_state),
       log_start_(initial.log_start),
       log_end_(initial.log_end),
-      durable_end_(initial.log_end),
+      durable_end_(initial.durable_end.value_or(initial.log_end)),
       commit_(std::max(initial.log_start, initial.snapshot.end)),
       term_starts_(std::move(initial.term_starts)),
       voter_history_(initial.voters ? *std::move(initial.voters) : VoterHistory(config.voters)),
       snapshot_(initial.snapshot) {
-  QCHECK_LE(log_start_, log_end_);
+  QCHECK_LE(log_start_, durable_end_);
+  QCHECK_LE(durable_end_, log_end_);
   QCHECK_LE(snapshot_.end, log_end_);
   QCHECK(log_start_ == LogIndex(0) || log_start_ <= snapshot_.end);
   role_ = may_campaign() ? Role::kUnattached : Role::kObserver;

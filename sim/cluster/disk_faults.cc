@@ -30,9 +30,12 @@ void FaultInjector::Wipe(SimNode& node, const char* what) {
 void FaultInjector::FillDisk(SimNode& node, const char* what) {
   if (disk_full_) return;
   const Micros time = CutTime();
+  const bool is_like_xfs = draw_.Chance(0.5);
   Fault(FaultKind::kFullDisk, node,
-        absl::StrFormat("%s, %s, %d ms", node.host(), what, time.count() / 1000));
+        absl::StrFormat("%s, %s, %d ms%s", node.host(), what, time.count() / 1000,
+                        is_like_xfs ? ", also for renames" : ""));
   disk_full_ = true;
+  node.disk().faults().names_need_space = is_like_xfs;
   node.SetDiskFull(true);
   RunLater(time, [this, &node] {
     disk_full_ = false;
@@ -114,6 +117,23 @@ void FaultInjector::FailDirectory(SimNode& node, const char* what) {
            [this, &node, incarnation = node.incarnation()] {
              if (node.up() && node.incarnation() == incarnation) Restart(node);
            });
+}
+
+void FaultInjector::FailSync(SimNode& node, const char* what) {
+  const std::string whom = absl::StrFormat("%s, %s", node.host(), what);
+  if (draw_.Chance(0.3)) {
+    Fault(FaultKind::kFailedSync, node, whom + ", a write");
+    node.FailNextWrite();
+  } else if (draw_.Chance(0.3) && MayEndProcess() && !node.doomed()) {
+    Fault(FaultKind::kFailedSync, node, whom + ", all of segments after a power loss");
+    node.Crash(MachineEnd());
+    node.FailSegmentSyncs();
+    node.Start();
+  } else {
+    Fault(FaultKind::kFailedSync, node, whom);
+    node.FailNextSync();
+  }
+  RestartAfterFailure(node);
 }
 
 void FaultInjector::RestartAfterFailure(SimNode& node) {

@@ -168,14 +168,7 @@ void FaultInjector::InjectInto(FaultKind kind, SimNode& node, const char* what) 
     case FaultKind::kFailedDirectory:
       return FailDirectory(node, what);
     case FaultKind::kFailedSync:
-      RestartAfterFailure(node);
-      if (draw_.Chance(0.3)) {
-        Fault(kind, node, whom + ", a write");
-        return node.FailNextWrite();
-      }
-      Fault(kind, node, whom);
-      node.FailNextSync();
-      break;
+      return FailSync(node, what);
     case FaultKind::kPause:
       return Pause(node, what);
     case FaultKind::kFullDisk:

@@ -155,6 +155,8 @@ class FaultInjector {
   void Restart(SimNode& node);
   void BringDisksBack(SimNode& node);
   void FailDirectory(SimNode& node, const char* what);
+  // A sync or a write fails, or all syncs of segments do while the node recovers from a power loss.
+  void FailSync(SimNode& node, const char* what);
   // An operator restarts the present process of `node` some time after a directory has failed.
   void RestartAfterFailure(SimNode& node);
   // move_faults.cc

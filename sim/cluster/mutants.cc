@@ -151,6 +151,8 @@ const std::vector<Mutant>& Mutants() {
       {"G28", "wal-releases-unflushed", "--scenario G28b"},
       // A corrupt write-ahead log counts as one with a torn last group.
       {"G28", "wal-ignores-faults", "--scenario G28c"},
+      // A replay removes the write-ahead log after a sync of the whole disk, which hides errors.
+      {"G28", "wal-trusts-syncfs", "--scenario G28e"},
       // No scrub reads logs back.
       {"G21", "never-scrub", "--scenario G21b"},
       // A copy on another disk keeps what was cut off the log while it was made.
@@ -176,6 +178,8 @@ const std::vector<Mutant>& Mutants() {
       {"B12", "keep-cancelled-replicas", kDense},
       // A failed fsync is tried again, and believed if it succeeds then.
       {"H1", "retry-failed-sync", kDense},
+      // Recovery syncs the unflushed batches that it can read, without writing them again.
+      {"H1", "trust-readable-pages", "--scenario H1b"},
       // All logs are opened at once, on the pool that also syncs the metadata log.
       {"H5", "one-queue-for-all", "--scenario H5b"},
       // A follower that diverges cuts its log on its loop.

@@ -35,7 +35,7 @@ enum class FaultKind {
   kCutLink,       // one link between two nodes, in one direction
   kStorm,         // slow links, retransmissions, resets
   kSlowDisk,      // one node's; now and then it stands still, until the process leaves
-  kFailedSync,    // one fsync fails, its pages are lost; or a write to a segment
+  kFailedSync,    // fsyncs fail, and their pages stay in memory alone; or a write to a segment
   kPause,         // a process, or one of its stream loops, stands still while time goes on
   kClockJump,     // a wall clock is set, for a while or for good
   kFullDisk,      // one node's, for a while

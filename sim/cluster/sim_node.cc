@@ -20,6 +20,7 @@
 #include "raft/raft_node.h"
 #include "sim/checkers/share_checker.h"
 #include "sim/cluster/file_damage.h"
+#include "storage/log_files.h"
 
 namespace quorate::sim {
 namespace {
@@ -353,8 +354,8 @@ void SimNode::Start(Begin begin) {
     Crash(End::kProcess);
     return;
   }
-  if (disk_.failed_reads() > failed_reads) {
-    Note("does not start: its disk cannot be read");
+  if (disk_.failed_reads() > failed_reads || disk_.has_failed_sync()) {
+    Note("does not start: its disk fails");
     Crash(End::kProcess);
     StartLater(std::chrono::seconds(1));
     return;
@@ -388,6 +389,7 @@ void SimNode::Crash(End end) {
   failure_expected_ = false;
   disk_.before_change = nullptr;
   disk_.faults().failing_syncs = 0;
+  disk_.faults().is_unwritable = nullptr;
   disk_.faults().failing_writes = 0;
   if (running_->started) {
     metadata_.last_durable_end = raft().core().durable_end().value();
@@ -403,6 +405,8 @@ void SimNode::Crash(End end) {
   around_.world.RunAs(process, [&] {
     process.Kill(/*silently=*/end == End::kMachine);
     if (end == End::kProcess) {
+      // The kernel may drop the pages that a failed sync has left.
+      if (disk_.has_failed_sync() && around_.world.random().Chance(0.3)) disk_.DropPages();
       disk_.ProcessDied();
     } else {
       disk_.Crash();
@@ -530,6 +534,11 @@ void SimNode::FailNextWrite() {
   if (!up()) return;
   failure_expected_ = true;
   disk_.faults().failing_writes = 1;
+}
+
+void SimNode::FailSegmentSyncs() {
+  failure_expected_ = true;
+  disk_.faults().is_unwritable = IsTopicSegment;
 }
 
 bool SimNode::WasQuick(MonoTime since) const {
@@ -672,6 +681,7 @@ void SimNode::HealDisk() {
   SlowDown(around_.scenario.pool);
   disk_.before_change = nullptr;
   disk_.faults().failing_syncs = 0;
+  disk_.faults().is_unwritable = nullptr;
   disk_.faults().failing_writes = 0;
   disk_.faults().failing_reads = 0;
   disk_.faults().lying_syncs = false;
@@ -681,7 +691,8 @@ void SimNode::HealDisk() {
 
 void SimNode::OnFatal(uint64_t incarnation, const absl::Status& why) {
   if (!up() || incarnation_ != incarnation || !running_->process.alive()) return;
-  if (!failure_expected_ && !may_halt_) {
+  // An error that SyncAll has hidden may reach a later process.
+  if (!failure_expected_ && !may_halt_ && !disk_.has_failed_sync()) {
     Blame("fatal", absl::StrFormat("%s gives up: %s", host_, why.ToString()));
   }
   Note("gives up: " + why.ToString());

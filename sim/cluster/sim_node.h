@@ -84,6 +84,8 @@ class SimNode {
   // is started again, or goes on with its other log directories.
   void FailNextSync();
   void FailNextWrite();
+  // Syncs of the segments of topics fail until this process ends, or the next one if it is down.
+  void FailSegmentSyncs();
   // Until the process ends, nothing can be changed in one of several log directories, as when the
   // kernel has made a file system read-only; "" as for TakeLogDirAway. REQUIRES: up().
   std::string FailLogDir(Random& random);

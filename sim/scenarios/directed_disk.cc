@@ -3,6 +3,7 @@
 #include "broker/broker.h"
 #include "sim/cluster/rot.h"
 #include "sim/scenarios/directed.h"
+#include "storage/log_files.h"
 #include "storage/trusted_batches.h"
 
 namespace quorate::sim {
@@ -11,6 +12,22 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 using End = SimNode::End;
+
+// The restarted node can read the batches whose fsync has failed. Once it counts them as flushed, a
+// power loss must not take them.
+void H1b(Stage& stage) {
+  SimNode& node = stage.node(1);
+  for (int round = 0; round < 4 && stage.ok(); ++round) {
+    stage.RunFor(milliseconds(500));
+    node.FailSegmentSyncs();
+    stage.Wait("the node gives up", [&] { return !node.up(); });
+    stage.PauseProducers(true);
+    stage.Wait("it starts again", [&] { return node.started() && stage.At(node).has_value(); });
+    stage.Restart(node, End::kMachine, milliseconds(100));
+    stage.PauseProducers(false);
+    stage.WaitForAllInSync();
+  }
+}
 
 void H3(Stage& stage) {
   for (int round = 0; round < 5 && stage.ok(); ++round) {
@@ -230,6 +247,7 @@ std::vector<DirectedScenario> DiskScenarios() {
       {"G21", "bits flip in a batch of a leader", G21, ALeaderRots},
       {"G21b", "bits flip in all replicas where no consumer reads", G21b, AllAreReadBack},
       {"F9", "memory for one request at a time", F9, LittleMemory},
+      {"H1b", "an fsync fails, the node restarts, and then the power fails", H1b},
       {"H3", "all machines lose power at once", H3},
       {"H4", "one machine loses power, the others are cut off or stall", H4},
       {"H5", "a disk that stalls repeatedly for seconds, and then permanently", H5},

@@ -30,15 +30,31 @@ void SmallAppendsOnTwoDisks(Scenario* scenario) {
   scenario->log_dirs = 2;
 }
 
+std::vector<Offset> HighWatermarksOf(Stage& stage, SimNode& node) {
+  std::vector<Offset> committed;
+  for (size_t i = 0; i < kWalPartitions; ++i)
+    committed.push_back(stage.At(node, i).value_or(PartitionPositions()).high_watermark);
+  return committed;
+}
+
+// The logs of `before` must still reach `committed` in `kept`.
+void ExpectCommitted(Stage& stage, const std::vector<Offset>& committed,
+                     const StoredRecords& before, StoredRecords kept) {
+  for (const auto& [name, tip] : before.tips) {
+    const Offset end = kept.tips[name].second;
+    const Offset needed = committed[static_cast<size_t>(name.index)];
+    stage.Expect(end >= needed, absl::StrFormat("%s ends at %d, but %d was committed",
+                                                name.ToString(), end.value(), needed.value()));
+  }
+}
+
 // The fsyncs of a checkpoint fail on one of two disks, and then the machine loses power. Its own
 // files must still have every committed record.
 void G28b(Stage& stage) {
   SeededRandom random(stage.scenario().seed);
   SimNode& node = stage.node(1);
   stage.RunFor(seconds(2));
-  std::vector<Offset> committed;
-  for (size_t i = 0; i < kWalPartitions; ++i)
-    committed.push_back(stage.At(node, i).value_or(PartitionPositions()).high_watermark);
+  const std::vector<Offset> committed = HighWatermarksOf(stage, node);
   stage.PauseProducers(true);
   const std::string failed = node.FailLogDir(random);
   const StoredRecords before = RecordsOnDisk(node, failed);
@@ -50,13 +66,7 @@ void G28b(Stage& stage) {
   stage.Wait("a checkpoint fails", [&] { return node.HasFailedDirectory(); });
   stage.RunFor(4 * WriteAheadLog::kIdleAfter);
   node.Crash(End::kMachine);
-  StoredRecords kept = RecordsOnDisk(node, failed);
-  for (const auto& [name, tip] : before.tips) {
-    const Offset end = kept.tips[name].second;
-    const Offset needed = committed[static_cast<size_t>(name.index)];
-    stage.Expect(end >= needed, absl::StrFormat("%s ends at %d, but %d was committed",
-                                                name.ToString(), end.value(), needed.value()));
-  }
+  ExpectCommitted(stage, committed, before, RecordsOnDisk(node, failed));
   node.Start();
   stage.PauseProducers(false);
   stage.WaitForAllInSync();
@@ -108,6 +118,22 @@ void G28d(Stage& stage) {
   stage.WaitForAllInSync();
 }
 
+// The writes of a replay do not reach the disk, and then the power fails again. The node's own
+// files must still have every committed record.
+void G28e(Stage& stage) {
+  SimNode& node = stage.node(1);
+  stage.RunFor(seconds(2));
+  const std::vector<Offset> committed = HighWatermarksOf(stage, node);
+  const StoredRecords before = RecordsOnDisk(node, SimNode::kDirectory);
+  node.Crash(End::kMachine);
+  node.FailSegmentSyncs();
+  node.Start();
+  stage.Wait("the node gives up", [&] { return !node.up(); });
+  node.disk().Crash();
+  ExpectCommitted(stage, committed, before, RecordsOnDisk(node, SimNode::kDirectory));
+  stage.WaitForAllInSync();
+}
+
 }  // namespace
 
 std::vector<DirectedScenario> WalScenarios() {
@@ -117,6 +143,7 @@ std::vector<DirectedScenario> WalScenarios() {
        SmallAppendsToManyLogs},
       {"G28d", "after a power loss, a disk has no space for the replay", G28d,
        SmallAppendsToManyLogs},
+      {"G28e", "the writes of a replay fail, and then the power", G28e, SmallAppendsToManyLogs},
   };
 }
 

@@ -11,14 +11,15 @@
 #include "base/check.h"
 #include "base/fault_point.h"
 #include "base/status_macros.h"
+#include "storage/rewrite.h"
 
 namespace quorate {
 namespace {
 
-// Marks a flush error that may go away: the data is synced, only the small files are missing.
+// Marks a flush error that may go away, because no sync of records has failed.
 constexpr char kRetriablePayload[] = "quorate/flush-retriable";
 
-// The records are on disk; for what lies beside them there was no space, or no file descriptor.
+// There was no space or no file descriptor for a rewrite, or for what lies beside the records.
 absl::Status Retriable(absl::Status status) {
   if (absl::IsResourceExhausted(status)) status.SetPayload(kRetriablePayload, absl::Cord("1"));
   return status;
@@ -29,11 +30,7 @@ absl::Status ReplaceSynced(FileSystem* files, const std::string& path, std::stri
   Q_ASSIGN_OR_RETURN(const std::shared_ptr<File> file,
                      files->Open(path + ".tmp", OpenMode::kCreateFresh));
   Q_RETURN_IF_ERROR(file->WriteAt(0, {&bytes, 1}));
-  const absl::Status synced = file->Sync();
-  if (synced.GetPayload(kNoSpacePayload).has_value()) {
-    return absl::ResourceExhaustedError(synced.message());
-  }
-  Q_RETURN_IF_ERROR(synced);
+  Q_RETURN_IF_ERROR(SyncRewritten(*file));
   return files->Rename(path + ".tmp", path);
 }
 
@@ -83,7 +80,12 @@ absl::Status FlushJob::WriteAside() {
 
 absl::Status FlushJob::Install() const {
   // They are on the disk by now, but only a sync of their own is sure to report a lost write.
-  for (size_t i = 0; has_records_ && i < files_.size(); ++i) Q_RETURN_IF_ERROR(files_[i]->Sync());
+  for (const std::shared_ptr<File>& file : files_) Q_RETURN_IF_ERROR(file->Sync());
+  for (const Contents& contents : contents_) {
+    Q_ASSIGN_OR_RETURN(const std::shared_ptr<File> file,
+                       file_system_->Open(contents.path + ".tmp", OpenMode::kWrite));
+    Q_RETURN_IF_ERROR(file->Sync());
+  }
   FAILPOINT("storage.after_fsync");
   if (export_.has_value())
     Q_RETURN_IF_ERROR(ReplaceUnsynced(file_system_, export_->path, export_->bytes));
@@ -152,7 +154,9 @@ void FlushPlanner::AddEpochsAndManifest(LogState& log, FlushJob* job) {
 }
 
 DiskWork<FlushJob> FlushPlanner::Prepare(LogState& log) {
-  const bool has_work = !log.segments.empty() && log.failure.ok();
+  absl::Status refused = log.Usable();
+  if (refused.ok() && log.needs_rewrite) refused = co_await log.RewriteRecovered();
+  const bool has_work = !log.segments.empty() && refused.ok();
   if (has_work && log.times.has_note()) {
     const LogTimes::Note note = *log.times.TakeNote();
     co_await OnDisk([&] {
@@ -170,10 +174,9 @@ DiskWork<FlushJob> FlushPlanner::Prepare(LogState& log) {
   FlushJob job;
   job.file_system_ = log.file_system;
   job.target_ = log.bounds.end;
-  job.has_records_ = log.bounds.flushed < log.bounds.end;
   job.truncations_ = log.bounds.truncations;
   job.epoch_version_ = log.epochs.version();
-  job.refused_ = log.Usable();
+  job.refused_ = Retriable(refused);
   if (!has_work) co_return std::move(job);
   AddSegments(log, &job);
   if (HasMarksToFlush(log)) job.files_.push_back(log.marks.file());

@@ -93,6 +93,14 @@ std::optional<LeaderEpochCache> LogAppender::EpochsToNote() const {
 
 DiskWork<absl::Status> LogAppender::Commit() {
   if (staged_.batches.empty()) co_return absl::OkStatus();
+  if (log_.needs_rewrite) {
+    const absl::Status rewritten = co_await log_.RewriteRecovered();
+    if (!rewritten.ok()) {
+      Undo(rewritten);
+      staged_.Clear();
+      co_return rewritten;
+    }
+  }
   Segment& segment = log_.segments.active();
   const int64_t piece = BUGGIFY("storage.preallocate_512", 1.0)    ? 512
                         : BUGGIFY("storage.preallocate_none", 1.0) ? 0

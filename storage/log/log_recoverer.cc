@@ -3,6 +3,7 @@
 #include <glog/logging.h>
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "absl/strings/numbers.h"
@@ -205,6 +206,8 @@ absl::Status LogRecoverer::RewriteDerivedFiles() {
 
 // What was read back may have been in the page cache alone.
 absl::Status LogRecoverer::FlushRecovered() {
+  log_.needs_rewrite = true;
+  if (log_.marks.needs_flush()) Q_RETURN_IF_ERROR(log_.WriteMarks(log_.marks.get()));
   log_.directories_to_sync.push_back(ParentOf(log_.directory));
   log_.directories_to_sync.push_back(log_.directory);
   // An equal checkpoint was synced before it got its name, and the flush syncs that name.
@@ -216,9 +219,9 @@ absl::Status LogRecoverer::FlushRecovered() {
   // Made before the flush, which keeps its name.
   IgnoreError(log_.flush_mark.Open(), "the next flush tries again");
   if (const absl::Status flushed = FlushPlanner::Flush(log_); !flushed.ok()) {
-    if (!log_.failure.ok()) return flushed;
-    // The records are flushed; for what lies beside them there is no space. That is no reason not
-    // to open: the owner's next flush writes it, until then no more is vouched for than before.
+    Q_RETURN_IF_ERROR(log_.Usable());
+    // A lack of space is no reason not to open: retention may free some. The owner's next flush
+    // tries again, and until then no more is vouched for than before.
     log_.bounds.flushed = std::min(recovery_point_, log_.bounds.end);
   } else if (log_.flush_mark.is_open()) {
     // Else a start after a power cut that comes soon would take what was kept now for torn.
@@ -315,10 +318,14 @@ absl::Status LogRecoverer::CheckMetadata() {
   if (found.has_value()) {
     if (*found == log_.topic_id) {
       if (clean_) return absl::OkStatus();
-      // Read, maybe, from a page cache that no flush had reached. A whole file is not replaced: on
+      // Before the first flush, it may be in the page cache alone. A whole file is not replaced: on
       // a disk that lies the new one could be lost with the old. Load's flush keeps the name.
+      const std::string text = PartitionMetadataText(log_.topic_id);
       const auto file = log_.file_system->Open(path, OpenMode::kWrite);
-      log_.metadata_pending = !file.ok() || !(*file)->Sync().ok();
+      absl::Status stored = file.status();
+      if (stored.ok() && log_.flush_mark.Read().value_or(Offset(0)) == Offset(0))
+        stored = (*file)->WriteAt(0, std::array{std::string_view(text)});
+      log_.metadata_pending = !stored.ok() || !(*file)->Sync().ok();
       return absl::OkStatus();
     }
     return absl::FailedPreconditionError(absl::StrFormat("%s: belongs to topic id %s, not %s",
@@ -421,11 +428,11 @@ absl::Status LogRecoverer::ReadSegments() {
       return log_.verifier->EpochFor(*manifest_, offset, recovery_point_);
     });
   }
-  if (skips_corrupt_) read.SkipCorrupt(recovery_point_, &result_.corrupt);
-  Q_RETURN_IF_ERROR(read.Run(from_));
+  if (skips_corrupt_) read.SkipCorrupt(&result_.corrupt);
+  Q_RETURN_IF_ERROR(read.Run(from_, recovery_point_));
   result_.segments_scanned = result_.indexes_rebuilt = read.segments_read();
   result_.bytes_scanned = read.bytes_read();
-  return read.CheckReaches(recovery_point_);
+  return read.CheckReachesFlushed();
 }
 
 absl::Status LogRecoverer::CutAfterScan() {
@@ -447,8 +454,11 @@ absl::Status LogRecoverer::CutAfterScan() {
   FAILPOINT("storage.in_recovery_cut");
   if (last.sealed()) Q_RETURN_IF_ERROR(last.Activate(log_.config.index_interval_bytes));
   if (bad.position < last.size()) {
-    Q_RETURN_IF_ERROR(last.TruncateAt(bad.position, log_.config.index_interval_bytes,
-                                      MUTANT("leave-what-lies-behind")));
+    const absl::Status cut = last.TruncateAt(bad.position, log_.config.index_interval_bytes,
+                                             MUTANT("leave-what-lies-behind"));
+    // A failed sync does not show that the log is corrupt.
+    if (cut.GetPayload(kNoSpacePayload)) return absl::ResourceExhaustedError(cut.message());
+    return absl::IsDataLoss(cut) && !IsDamage(cut) ? log_.Fail(cut) : cut;
   }
   return absl::OkStatus();
 }

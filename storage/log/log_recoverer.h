@@ -4,7 +4,7 @@
 // the rest.
 //
 //   list the files --> compare with the manifest --> read back from the recovery point
-//                  --> cut the torn tail --> load producers --> flush
+//                  --> cut the torn tail --> load producers --> rewrite and flush
 //
 // Thread-compatible: lives while a log is opened. On disk: storage/FORMAT.md.
 #pragma once

@@ -9,6 +9,7 @@
 #include "base/check.h"
 #include "base/fault_point.h"
 #include "base/status_macros.h"
+#include "storage/rewrite.h"
 
 namespace quorate {
 
@@ -159,6 +160,23 @@ DiskWork<absl::Status> LogState::RollActive() {
   old.MarkSealed();
   segments.Add(std::move(fresh));
   snapshots.pending[base] = producers.table().Serialize();
+  co_return absl::OkStatus();
+}
+
+DiskWork<absl::Status> LogState::RewriteRecovered() {
+  for (auto it = segments.begin(); it != segments.end(); ++it) {
+    Segment& segment = *it->second;
+    if (!segment.needs_rewrite()) continue;
+    const auto rewrite = [&] {
+      return RewriteBatches(*file_system, segment.PathOf(".log"), segment.rewrite_from(),
+                            segment.size());
+    };
+    const absl::StatusOr<std::shared_ptr<File>> file = co_await OnDisk(rewrite);
+    if (absl::IsResourceExhausted(file.status())) co_return file.status();
+    if (!file.ok()) co_return Fail(file.status());
+    segment.OnRewritten(*file);
+  }
+  needs_rewrite = false;
   co_return absl::OkStatus();
 }
 

@@ -100,6 +100,9 @@ struct LogState {
   DiskWork<absl::Status> EnsureActive();
   // Begins a new segment at the log end. After an error the old one stays active.
   DiskWork<absl::Status> RollActive();
+  // Makes the unflushed batches that recovery has found durable (rewrite.h). Nothing is
+  // appended or flushed before that. ERRORS: kResourceExhausted; else the log has failed.
+  DiskWork<absl::Status> RewriteRecovered();
   // Replaces the marks so that they survive the end of the process; durable with the next flush.
   DiskWork<absl::Status> SetMarks(CompactionMarks next);
 
@@ -121,6 +124,7 @@ struct LogState {
   std::optional<TruncationMark> truncation_mark;  // the file's content; nullopt: no file
   uint64_t epochs_written = 0;                    // the version of `epochs` on the disk
   uint64_t swaps = 0;
+  bool needs_rewrite = false;  // until RewriteRecovered has succeeded
   AppendListener* listener = nullptr;
   // Segments that must stay: a flush is writing their indexes, or a swap is replacing them.
   std::vector<Offset> indexed_now;

@@ -37,6 +37,7 @@ class MemoryFileSystem final : private OwnDisk, public sim::SimFileSystem {
 
   void set_hook(Hook hook) { hook_ = std::move(hook); }
   void set_capacity(int64_t bytes) { disk.faults().capacity = bytes; }
+  sim::DiskFaults& faults() { return disk.faults(); }
   void set_modified_at(std::optional<int64_t> wall_ms) { disk.modified_at = wall_ms; }
   // Changing calls so far.
   int64_t operations() const { return operations_; }

@@ -1,6 +1,7 @@
 #include "storage/wal/wal_replay.h"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <memory>
 #include <optional>
@@ -12,11 +13,13 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "base/check.h"
+#include "base/crc32c.h"
 #include "base/fault_point.h"
 #include "base/status_macros.h"
 #include "storage/flush_mark.h"
 #include "storage/log_files.h"
 #include "storage/records/record_batch.h"
+#include "storage/rewrite.h"
 #include "storage/segment.h"
 #include "storage/verify/log_verifier.h"
 #include "storage/wal/wal_mark.h"
@@ -27,6 +30,9 @@ namespace {
 
 // Consecutive entries of a log become one write. All logs together buffer at most so much.
 constexpr size_t kMaxReplayBuffered = 16 << 20;
+
+// So many logs sync only their own files. A sync of the whole disk also waits for other processes.
+constexpr size_t kMaxLogsReplayedAlone = 4;
 
 // A kept WAL's files end with ".NONCE.kept-wal". This one beside them names the missing logs.
 constexpr std::string_view kMissingLogsName = "wal.missing";
@@ -39,7 +45,7 @@ struct ReplayScope {
   // The WAL may be older than the logs.
   bool may_be_outdated = false;
   std::string suffix = {};                       // of a kept WAL
-  std::set<std::string, std::less<>> only = {};  // the logs that a kept WAL is for
+  std::set<std::string, std::less<>> only = {};  // empty: all logs
 };
 
 // Whether `stored` begins with a batch that a later leader has put in the place of `batch`.
@@ -123,15 +129,15 @@ class LogReplay {
     if (begin == end) return absl::OkStatus();
     if (stored_id_ != topic_id_) {
       Q_RETURN_IF_ERROR(files_->CreateDirectories(path_));
-      Q_RETURN_IF_ERROR(ReplaceUnsynced(files_, PathOf(kPartitionMetadataName),
-                                        PartitionMetadataText(topic_id_)));
-      stored_id_ = topic_id_;
+      Q_RETURN_IF_ERROR(ReplaceUnsynced(files_, PathOf(kPartitionMetadataName), ""));
     }
-    has_written_ = true;
-    const std::string_view piece = std::string_view(bytes).substr(begin, end - begin);
-    Q_ASSIGN_OR_RETURN(const std::shared_ptr<File> file, files_->Open(path, OpenMode::kCreate));
+    // The first flush makes it durable.
+    if (stored_id_ != topic_id_ || (!has_written() && flushed_ == Offset(0)))
+      Q_RETURN_IF_ERROR(Write(PathOf(kPartitionMetadataName), 0, PartitionMetadataText(topic_id_)));
+    stored_id_ = topic_id_;
     FAILPOINT("wal.in_replay");
-    return file->WriteAt(position_ + static_cast<int64_t>(begin), {&piece, 1});
+    return Write(path, position_ + static_cast<int64_t>(begin),
+                 std::string_view(bytes).substr(begin, end - begin));
   }
 
   absl::Status Finish() {
@@ -139,8 +145,25 @@ class LogReplay {
     return MUTANT("wal-forgets-epochs") ? absl::OkStatus() : NoteEpochs();
   }
 
+  // Makes all writes durable. No descriptor was kept for them, so the kernel may have dropped a
+  // file from its cache together with the error of a write. Reading the bytes back shows that.
+  absl::Status Sync() const {
+    for (const auto& [path, ranges] : written_) {
+      Q_ASSIGN_OR_RETURN(const std::shared_ptr<File> file, files_->Open(path, OpenMode::kWrite));
+      Q_RETURN_IF_ERROR(SyncRewritten(*file));
+      for (const WrittenRange& range : ranges) {
+        std::string bytes(range.length, '\0');
+        Q_ASSIGN_OR_RETURN(const size_t got,
+                           file->ReadAt(range.position, bytes.data(), range.length));
+        if (got < range.length || Crc32c(bytes) != range.crc)
+          return absl::DataLossError(path + ": a write has not reached the disk");
+      }
+    }
+    return files_->SyncDirectory(path_);
+  }
+
   const std::string& directory() const { return directory_; }
-  bool has_written() const { return has_written_; }
+  bool has_written() const { return !written_.empty(); }
   bool was_absent() const { return was_absent_; }
   bool is_superseded() const { return is_superseded_; }
   WalReplay::Flushed known_flushed() const { return {topic_id_, known_flushed_}; }
@@ -153,7 +176,24 @@ class LogReplay {
     Offset last;
   };
 
+  // Bytes of a file that wait for Sync.
+  struct WrittenRange {
+    int64_t position = 0;
+    size_t length = 0;
+    uint32_t crc = 0;
+  };
+
   std::string PathOf(std::string_view name) const { return path_ + "/" + std::string(name); }
+
+  absl::Status Write(const std::string& path, int64_t position, std::string_view bytes) {
+    Q_ASSIGN_OR_RETURN(const std::shared_ptr<File> file, files_->Open(path, OpenMode::kCreate));
+    std::vector<WrittenRange>& ranges = written_[path];
+    while (!ranges.empty() &&
+           ranges.back().position + static_cast<int64_t>(ranges.back().length) > position)
+      ranges.pop_back();
+    ranges.push_back({position, bytes.size(), Crc32c(bytes)});
+    return file->WriteAt(position, std::array{bytes});
+  }
 
   absl::StatusOr<std::string> ReadIfPresent(std::string_view name) const {
     absl::StatusOr<std::string> bytes = files_->ReadFile(PathOf(name), INT32_MAX);
@@ -215,7 +255,7 @@ class LogReplay {
   }
 
   // Recovery would cut off batches whose epochs differ from the note, or else from the manifest.
-  absl::Status NoteEpochs() const {
+  absl::Status NoteEpochs() {
     if (!manifest_.has_value() || runs_.empty()) return absl::OkStatus();
     FlushMark mark(files_, PathOf(kFlushMarkName), /*enabled=*/true);
     Q_RETURN_IF_ERROR(mark.Open());
@@ -236,7 +276,10 @@ class LogReplay {
       epochs.TruncateFromEnd(run.first);
       epochs.Assign(run.epoch, run.first);
     }
-    return epochs.version() == version ? absl::OkStatus() : note.Write(epochs);
+    if (epochs.version() != version) Q_RETURN_IF_ERROR(note.Write(epochs));
+    // A note that was right already may be in the page cache alone.
+    Q_ASSIGN_OR_RETURN(const std::string bytes, ReadIfPresent(kFlushMarkName));
+    return Write(PathOf(kFlushMarkName), 0, bytes);
   }
 
   FileSystem* const files_;
@@ -254,7 +297,7 @@ class LogReplay {
   std::optional<Offset> start_;
   Offset flushed_{0};
   std::set<Offset> segments_;
-  bool has_written_ = false;
+  std::map<std::string, std::vector<WrittenRange>> written_;  // by path; ascending and disjoint
   std::vector<EpochRun> runs_;
   std::string buffer_;  // for `position_` in `segment_`
   Offset segment_ = kNoOffset;
@@ -267,7 +310,7 @@ absl::StatusOr<WalReplay> ReplayScoped(FileSystem& files, const std::string& dir
   std::map<std::string, LogReplay, std::less<>> logs;
   size_t buffered = 0;
   const auto add = [&](const WalEntry& entry, std::string_view batches) -> absl::Status {
-    if (!scope.suffix.empty() && !scope.only.contains(entry.log)) return absl::OkStatus();
+    if (!scope.only.empty() && !scope.only.contains(entry.log)) return absl::OkStatus();
     auto log = logs.find(entry.log);
     if (log == logs.end()) {
       const std::string name(entry.log);
@@ -301,7 +344,13 @@ absl::StatusOr<WalReplay> ReplayScoped(FileSystem& files, const std::string& dir
   }
   for (const auto& [place, names] : written) {
     replay.logs += std::ssize(names);
-    Q_RETURN_IF_ERROR(files.SyncAll(place, names));
+    // This only makes the syncs below cheap, because it may hide errors.
+    const bool trusts_sync_all = MUTANT("wal-trusts-syncfs");
+    if (names.size() > kMaxLogsReplayedAlone || trusts_sync_all)
+      Q_RETURN_IF_ERROR(files.SyncAll(place, names));
+    if (trusts_sync_all) continue;
+    for (const std::string& name : names) Q_RETURN_IF_ERROR(logs.at(name).Sync());
+    Q_RETURN_IF_ERROR(files.SyncDirectory(place));
   }
   return replay;
 }
@@ -325,6 +374,17 @@ absl::StatusOr<WalReplay> ReplayWal(FileSystem& files, const std::string& direct
 absl::StatusOr<WalReplay> ReplayWalIntoPresentLogs(FileSystem& files,
                                                    const std::string& directory) {
   return ReplayCurrent(files, directory, {});
+}
+
+absl::Status ReplayWalInto(FileSystem& files, const std::string& directory,
+                           std::span<const std::string> logs) {
+  ReplayScope scope;
+  for (const std::string& log : logs) {
+    if (files.IsDirectory(directory + "/" + log)) scope.only.insert(log);
+  }
+  if (scope.only.empty()) return absl::OkStatus();
+  Q_ASSIGN_OR_RETURN(const WalReplay replay, ReplayCurrent(files, directory, scope));
+  return replay.fault.empty() ? absl::OkStatus() : absl::DataLossError(replay.fault);
 }
 
 absl::Status RetireWal(FileSystem& files, const std::string& directory, const WalReplay& replay) {

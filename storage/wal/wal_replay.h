@@ -5,13 +5,15 @@
 // back. The replay also creates what may never have been synced: the log's directory,
 // partition.metadata, segments, and the note of its leader epochs.
 //
-// It never overwrites a batch of a later leader. It raises no flush mark,
-// and may be repeated after a crash. BLOCKS.
+// It writes whatever it relies on, even if that can be read already, and syncs each of those files.
+// It never overwrites a batch of a later leader. It raises no flush mark, and may be repeated after
+// a crash or an error. BLOCKS.
 #pragma once
 
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -54,6 +56,12 @@ absl::StatusOr<WalReplay> ReplayWal(FileSystem& files, const std::string& direct
 
 // The same for a tool that does not know the other log directories, and so creates no log.
 absl::StatusOr<WalReplay> ReplayWalIntoPresentLogs(FileSystem& files, const std::string& directory);
+
+// The same for the logs of these names alone, by the process that writes the WAL. Their own files
+// then have all of their entries. REQUIRES: the WAL does not change meanwhile.
+// ERRORS: also kDataLoss if the WAL is corrupt.
+absl::Status ReplayWalInto(FileSystem& files, const std::string& directory,
+                           std::span<const std::string> logs);
 
 // Removes the WAL after a replay without a fault. If logs were missing, its files are kept for
 // ReplayKeptWals instead. DURABLE: when OK. ERRORS: as FileSystem.

@@ -378,5 +378,59 @@ TEST(WalTest, TheDirectoryIsMarkedFromTheFirstGroupUntilTheRemoval) {
   EXPECT_EQ(world.log->end_offset(), Offset(1));
 }
 
+// Each kind of file in turn cannot be written during a replay.
+TEST(WalTest, ItStaysUntilEachFileOfAReplayIsSynced) {
+  for (const char* suffix : {".log", "flush-mark", "partition.metadata"}) {
+    for (uint64_t seed = 1; seed <= 20; ++seed) {
+      SCOPED_TRACE(std::string(suffix) + " " + std::to_string(seed));
+      WalWorld world(seed);
+      ASSERT_TRUE(world.Append("a", /*epoch=*/1).ok() && world.Append("b", /*epoch=*/2).ok());
+      world.log.reset();
+      world.files.Kill();
+      world.files.faults().is_unwritable = [suffix](auto path) { return path.ends_with(suffix); };
+      EXPECT_TRUE(absl::IsDataLoss(EmptyWal(world.files, "data")));
+      ASSERT_TRUE(HasWal(world.files, "data"));
+      world.files.faults().is_unwritable = nullptr;
+      world.files.Kill();
+      ASSERT_EQ(EmptyWal(world.files, "data"), absl::OkStatus());
+      world.LosePower();
+      ASSERT_EQ(world.Open(), absl::OkStatus());
+      EXPECT_EQ(RecordsOf(*world.log), (WalWorld::Records{{0, "a"}, {1, "b"}}));
+    }
+  }
+}
+
+TEST(WalTest, AReplayNoticesPagesThatWereDroppedWithTheirError) {
+  WalWorld world;
+  ASSERT_TRUE(world.Append(std::string(200, 'a')).ok());
+  world.log.reset();
+  world.files.Kill();
+  const std::string segment = "data/t-0/00000000000000000000.log";
+  world.files.set_hook([&](MemoryFileSystem::Op op, const std::string& path) {
+    if (op == MemoryFileSystem::Op::kSync && path == segment) world.FlipByte(segment, 100);
+    return absl::OkStatus();
+  });
+  EXPECT_TRUE(absl::IsDataLoss(EmptyWal(world.files, "data")));
+  EXPECT_TRUE(HasWal(world.files, "data"));
+}
+
+TEST(WalTest, TheEntriesOfALogWhoseSyncHasFailedAreReplayedBeforeTheyAreGivenUp) {
+  for (uint64_t seed = 1; seed <= 40; ++seed) {
+    SCOPED_TRACE(seed);
+    WalWorld world(seed);
+    ASSERT_TRUE(world.Append("a").ok() && world.Checkpoint().ok() && world.Append("b").ok());
+    world.files.faults().failing_syncs = 1;
+    ASSERT_FALSE(world.log->Flush().ok());
+    world.log.reset();
+    world.files.DropPages();
+    ASSERT_EQ(seed % 2 == 0 ? world.writer->Void("t-0", /*needs_sync=*/true)
+                            : world.writer->Remove(/*closed=*/{}),
+              absl::OkStatus());
+    world.LosePower();
+    ASSERT_TRUE(EmptyWal(world.files, "data").ok() && world.Open().ok());
+    EXPECT_EQ(RecordsOf(*world.log), (WalWorld::Records{{0, "a"}, {1, "b"}}));
+  }
+}
+
 }  // namespace
 }  // namespace quorate

@@ -8,6 +8,7 @@
 #include "base/fault_point.h"
 #include "base/status_macros.h"
 #include "storage/wal/wal_mark.h"
+#include "storage/wal/wal_replay.h"
 
 namespace quorate {
 namespace {
@@ -131,8 +132,12 @@ absl::Status WalWriter::StoreState(int64_t oldest) {
 
 absl::Status WalWriter::Void(const std::string& log, bool needs_sync) {
   if (!HasEntries(log)) return absl::OkStatus();
-  if (needs_sync && files_->IsDirectory(directory_ + "/" + log))
-    Q_RETURN_IF_ERROR(files_->SyncAll(directory_, {&log, 1}));
+  if (needs_sync) {
+    // A sync alone would miss the pages whose sync has failed before.
+    const MutexLock writing(&write_mu_);
+    const MutexLock storing(&state_mu_);
+    if (has_state_) Q_RETURN_IF_ERROR(ReplayWalInto(*files_, directory_, {&log, 1}));
+  }
   const MutexLock storing(&state_mu_);
   Stream stream;
   {
@@ -194,9 +199,7 @@ absl::Status WalWriter::Remove(const std::set<std::string>& closed) {
       if (!closed.contains(log)) open.push_back(log);
     }
   }
-  std::erase_if(open,
-                [&](const auto& log) { return !files_->IsDirectory(directory_ + "/" + log); });
-  if (!open.empty()) Q_RETURN_IF_ERROR(files_->SyncAll(directory_, open));
+  Q_RETURN_IF_ERROR(ReplayWalInto(*files_, directory_, open));
   has_state_ = false;
   data_ = {};
   return RemoveWal(*files_, directory_);

@@ -51,13 +51,14 @@ class WalWriter {
   absl::Status Write(int64_t generation, std::string* group);
 
   // No replay applies the present entries of `log`. Unless the caller has flushed the log or gives
-  // it up (`needs_sync` false), its files are synced first. No effect without entries.
+  // it up (`needs_sync` false), they are replayed first, which reads the whole WAL and delays
+  // its groups; the log must then be closed. No effect without entries.
   // BLOCKS. DURABLE: when OK. ERRORS: as FileSystem; the entries may then still count.
   absl::Status Void(const std::string& log, bool needs_sync);
   // The same for all entries of `generation`, whose file may then be reused.
   // REQUIRES: it is the oldest, gets no more groups, and its logs have synced their segments.
   absl::Status Release(int64_t generation);
-  // Removes the WAL at a clean shutdown, after syncing the logs with entries that are not `closed`.
+  // Removes the WAL at a clean shutdown, after a replay into the logs that are not `closed`.
   // Later groups fail. BLOCKS. DURABLE: when OK. ERRORS: as FileSystem.
   absl::Status Remove(const std::set<std::string>& closed);
 

@@ -6,6 +6,8 @@ import shutil
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
+
 from cli.support.transactor import Transactor
 from harness.command import BINARY, quorate
 from harness.fixture import Producer, create, produce_lines
@@ -96,6 +98,21 @@ def damages(folder):
 def losses(report):
     return [finding["lost"] for one in report["logs"] for finding in one["findings"]
             if "lost" in finding]
+
+
+@pytest.mark.root
+def test_a_repair_by_root_leaves_the_files_to_their_owner(fixture):
+    node = fixture.node().start()
+    create(node, "t")
+    write(node, 0, 100)
+    node.stop()
+    change(node.data_dir / "t-0" / f"{0:020}.log", 500)
+    for path in node.data_dir.rglob("*"):  # As on a volume, the top stays root's.
+        os.chown(path, 1234, 5678)
+    log("repair", node.data, "--yes")
+    assert list(node.data_dir.glob("t-0/lost-*.bytes"))
+    assert {(path.stat().st_uid, path.stat().st_gid)
+            for path in node.data_dir.rglob("*")} == {(1234, 5678)}
 
 
 def test_each_damage_is_found_and_its_repair_loses_what_was_said(fixture):

@@ -27,11 +27,15 @@ bool IsDiskError(const absl::Status& status) {
 // BLOCKS.
 absl::StatusOr<std::vector<std::string>> CloseAndList(FileSystem* files, const std::string& path,
                                                       std::vector<std::unique_ptr<Log>> logs,
-                                                      bool is_unrecovered) {
+                                                      WalWriter& wal, bool is_unrecovered) {
   if (is_unrecovered) Q_RETURN_IF_ERROR(EmptyWal(*files, path));
   for (std::unique_ptr<Log>& log : logs) {
     if (IsDiskError(log->failure())) return log->failure();
-    if (const absl::Status closed = log->Close(/*clean=*/true); IsDiskError(closed)) return closed;
+    absl::Status closed = log->Close(/*clean=*/true);
+    // Otherwise each opening would read the whole WAL.
+    if (closed.ok())
+      closed = wal.Void(log->directory().substr(path.size() + 1), /*needs_sync=*/false);
+    if (IsDiskError(closed)) return closed;
     log.reset();
   }
   // A directory that has hung since the start still has its mark.
@@ -120,8 +124,9 @@ void DirectoryReturns::Advance(const std::weak_ptr<Attempt>& weak,
   std::erase_if(open, [](const auto& one) { return one->log() == nullptr; });
   directory->RunThen(
       [files = env_.shared->logs->file_system(), path = directory->path(),
-       is_unrecovered = directory->is_unrecovered(), logs = Renew(open, directory)]() mutable {
-        return CloseAndList(files, path, std::move(logs), is_unrecovered);
+       wal = directory->wal().writer(), is_unrecovered = directory->is_unrecovered(),
+       logs = Renew(open, directory)]() mutable {
+        return CloseAndList(files, path, std::move(logs), *wal, is_unrecovered);
       },
       [this, weak, directory](Entries found) {
         if (IsDiskError(found.status())) directory->Fail(found.status());

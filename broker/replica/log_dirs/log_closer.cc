@@ -25,9 +25,11 @@ constexpr size_t kMaxLogsSyncedAlone = 32;
 // Closes the logs of one directory on its pool. Each phase runs as several jobs:
 //
 //   few logs    close each --> write the checkpoints and the mark
-//   many logs   write aside --> sync the disk --> rename --> sync the disk --> the same
+//   many logs   write aside --> sync the disk --> sync the files, and rename
+//               --> sync the disk --> sync the directories --> the same
 //
-// The loop only starts the phases.
+// A sync of the disk may hide errors, so it only makes the syncs after it cheap. The loop only
+// starts the phases.
 class DirectoryCloser : public std::enable_shared_from_this<DirectoryCloser> {
  public:
   DirectoryCloser(LogPlaces& places, LogDirectory* directory, BrokerEpoch epoch,
@@ -85,19 +87,24 @@ class DirectoryCloser : public std::enable_shared_from_this<DirectoryCloser> {
     if (one.status.ok() && one.job) one.status = one.job->Install();
   }
 
+  static void Complete(Closing& one) {
+    if (!one.status.ok() || !one.job) return;
+    Log& log = *one.item.log;
+    if (!one.job->empty()) one.status = log.state().file_system->SyncDirectory(log.directory());
+    if (one.status.ok()) log.CompleteFlush(*one.job, one.status);
+  }
+
   void SyncFiles() {
     OnPool([this] { SyncDisk(); },
            [this] { ForEachLog(&DirectoryCloser::Install, &DirectoryCloser::SyncNames); });
   }
 
   void SyncNames() {
-    const auto complete = [this] {
+    const auto sync = [this] {
       SyncDisk();
-      for (Closing& one : logs_) {
-        if (one.job && one.status.ok()) one.item.log->CompleteFlush(*one.job, one.status);
-      }
+      if (status_.ok()) status_ = files_->SyncDirectory(path_);
     };
-    OnPool(complete, [this] { Finish(); });
+    OnPool(sync, [this] { ForEachLog(&DirectoryCloser::Complete, &DirectoryCloser::Finish); });
   }
 
   void SyncDisk() {

@@ -94,6 +94,26 @@ TEST_F(LogManagerTest, AnyLogThatFailsToClosePreventsTheMark) {
   }
 }
 
+TEST_F(LogManagerTest, AnErrorThatTheSyncOfTheWholeDiskHidesPreventsTheMark) {
+  std::vector<LogToClose> logs;
+  for (int i = 0; i < 40; ++i) {  // so many close together
+    const LogName name{"many", PartitionIndex(i), Uuid({2})};
+    manager_->opener().Open(name, LogConfig(), Uuid(),
+                            [&](absl::StatusOr<LogOpener::Opened> opened) {
+                              ASSERT_TRUE(opened.ok()) << opened.status();
+                              ASSERT_TRUE(AppendAt(*opened->log, BatchOf({"v"})).ok());
+                              logs.push_back({name, std::move(opened->log), Offset(0)});
+                            });
+    loop_.RunPosted();
+  }
+  files_.faults().is_unwritable = [](std::string_view path) {
+    return path.starts_with("/d/many-7/") && path.ends_with(".snapshot.tmp");
+  };
+  manager_->CloseAll(std::move(logs), /*clean=*/true, BrokerEpoch(7), [] {});
+  loop_.RunPosted();
+  EXPECT_EQ(Begin(), kNoBrokerEpoch);
+}
+
 TEST_F(LogManagerTest, ALogThatWasCopiedInAfterTheStartIsFoundAmongManyEmptyOnes) {
   for (const std::string topic : {"first", "second"}) {
     const Uuid id({static_cast<uint8_t>(topic.size())});

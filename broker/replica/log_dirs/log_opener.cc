@@ -63,6 +63,7 @@ LogOpener::Result LogOpener::Job::Run() {
     options.log_start_offset = Offset(0);
   options.is_absent = is_new;
   result.log = Log::Open(fs, path, options);
+  result.not_noted = absl::IsUnavailable(result.log.status());  // A failed sync fails the disk.
   if (result.log.ok() && is_new && needs_files) {
     absl::Status made = (*result.log)->ReserveSpace(1);
     if (made.ok()) made = fs->SyncDirectory(path);

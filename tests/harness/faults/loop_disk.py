@@ -9,7 +9,9 @@ import subprocess
 # EXT4_IOC_SHUTDOWN and XFS_IOC_GOINGDOWN have the same number and flags.
 SHUTDOWN, WITHOUT_JOURNAL_FLUSH = 0x8004587D, 2
 LOOP_MAJOR = 7
-MKFS_OPTIONS = {"ext4": ["-b", "4096", "-m", "0", "-O", "has_journal"], "xfs": [], "btrfs": []}
+# A lazy initialization would change the image while a test runs.
+MKFS_OPTIONS = {"ext4": ["-b", "4096", "-m", "0", "-O", "has_journal", "-E", "lazy_itable_init=0"],
+                "xfs": [], "btrfs": []}
 
 
 def run(*command: str | os.PathLike[str]) -> None:
@@ -24,10 +26,12 @@ class LoopDisk:
 
     env = None  # A server needs no preloaded library, unlike on a StrictDisk.
 
-    def __init__(self, directory: str | os.PathLike[str], kind: str, megabytes: int = 1024) -> None:
-        self.directory, self.image = pathlib.Path(directory), pathlib.Path(f"{directory}.{kind}")
-        with open(self.image, "wb") as image:
-            image.truncate(megabytes << 20)
+    def __init__(self, directory: str | os.PathLike[str], kind: str, megabytes: int = 1024,
+                 image: pathlib.Path | None = None) -> None:
+        self.directory = pathlib.Path(directory)
+        self.image = image or pathlib.Path(f"{directory}.{kind}")
+        with open(self.image, "wb") as file:
+            file.truncate(megabytes << 20)
         run(f"mkfs.{kind}", "-q", *MKFS_OPTIONS[kind], self.image)
         self.directory.mkdir(parents=True, exist_ok=True)
         before = self.directory.rename(f"{directory}.before")
