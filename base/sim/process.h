@@ -70,10 +70,7 @@ class SimEventLoop final : public EventLoop {
   void Post(Task task) override;
   TimerId RunAt(MonoTime due, Task task) override;
   bool Cancel(TimerId timer) override;
-  bool OnLoop() const override {
-    return world_.current() == &process_ &&
-           (world_.current_loop() == this || world_.current_loop() == nullptr);
-  }
+  bool OnLoop() const override;
   Process& process() { return process_; }
   const Clock& clock() const override;
 
@@ -89,6 +86,8 @@ class SimEventLoop final : public EventLoop {
   friend class SimClock;
   friend class World;
 
+  // As the real loop, it lets no other thread of its process touch its timers.
+  void CheckOwner() const;
   // True if the event may run now; else it waits here for its turn.
   bool Admit(const World::Turn& turn);
   // Takes the first that waits; false if the loop stands still again, or nothing waits.
@@ -136,6 +135,9 @@ class Process {
   // What is posted now comes that much later: for the end of work that took effect before it ended.
   void set_post_delay(Micros delay) { post_delay_ = delay; }
   Micros post_delay() const { return post_delay_; }
+  // Set while one of its pools runs or destroys a piece of work.
+  void set_on_pool(bool is_on_pool) { is_on_pool_ = is_on_pool; }
+  bool is_on_pool() const { return is_on_pool_; }
   void JumpClock(Millis by) { clock_.Jump(by); }
   void SetClockDrift(int64_t ppm) { clock_.SetDrift(ppm); }
 
@@ -176,6 +178,7 @@ class Process {
   bool alive_ = true;
   bool died_silently_ = false;
   bool paused_ = false;
+  bool is_on_pool_ = false;
   MonoTime resumed_at_;
   bool out_of_descriptors_ = false;
   std::vector<World::Turn> held_;  // came up while paused; the world's

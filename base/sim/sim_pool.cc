@@ -26,7 +26,9 @@ void SimPool::StartNext() {
                    [this, begun, rest = time - effect, work = std::move(work)]() mutable {
                      process_.set_post_delay(rest);
                      is_working_ = true;
-                     work();
+                     process_.set_on_pool(true);
+                     std::exchange(work, nullptr)();
+                     process_.set_on_pool(false);
                      is_working_ = false;
                      rest = process_.post_delay();
                      process_.set_post_delay(Micros(0));

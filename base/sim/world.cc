@@ -306,7 +306,18 @@ void SimEventLoop::Post(Task task) {
   world_.Schedule(due, *this, std::move(task));
 }
 
+bool SimEventLoop::OnLoop() const {
+  return world_.current() == &process_ &&
+         (world_.current_loop() == this ||
+          (world_.current_loop() == nullptr && !process_.is_on_pool()));
+}
+
+void SimEventLoop::CheckOwner() const {
+  if (world_.current() == &process_ && process_.alive()) AssertOnLoop();
+}
+
 TimerId SimEventLoop::RunAt(MonoTime due, Task task) {
+  CheckOwner();
   due = std::min(due, clock_.AtEvent() + kNever);
   const EventKey key = clock_.drifts() ? world_.ScheduleTimer(due, *this, std::move(task))
                                        : world_.Schedule(due, *this, std::move(task));
@@ -315,6 +326,7 @@ TimerId SimEventLoop::RunAt(MonoTime due, Task task) {
 }
 
 bool SimEventLoop::Cancel(TimerId timer) {
+  CheckOwner();
   const uint64_t id = static_cast<uint64_t>(timer);
   return world_.Cancel({id & kSequenceMask, static_cast<uint32_t>(id >> kSequenceBits)});
 }

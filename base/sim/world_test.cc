@@ -45,6 +45,23 @@ TEST(SimPoolTest, WorkWaitsForAThreadOldestFirst) {
   EXPECT_EQ(done, "abcde");
 }
 
+TEST(SimPoolTest, WorkIsOffTheLoopsAndMayNotTouchTheirTimers) {
+  World world(1);
+  Process process(world, "a", 1);
+  SimPool pool(process, {Millis(1), Millis(1)});
+  bool was_on_loop = true;
+  pool.Run([&] { was_on_loop = process.loop().OnLoop(); });
+  world.RunUntil(world.now() + Millis(1));
+  EXPECT_FALSE(was_on_loop);
+  const auto cancel = [&](void*) { process.loop().Cancel(TimerId::kNone); };
+  EXPECT_DEATH(
+      {
+        pool.Run([destroyed = std::shared_ptr<void>(&pool, cancel)] {});
+        world.RunUntil(world.now() + Millis(1));
+      },
+      "OnLoop");
+}
+
 TEST(World, SomebodyLooksBetweenTheEventsOnceTheTimeHasCome) {
   World world(1);
   const MonoTime begin = world.now();

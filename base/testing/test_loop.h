@@ -1,7 +1,7 @@
 // base/testing/test_loop.h
 //
 // TestLoop runs tasks and timers on the test's thread, on a clock that only the test moves.
-// TestPool runs blocking work there, too.
+// TestPool runs blocking work there, too, but that work counts as off the loop.
 #pragma once
 
 #include <algorithm>
@@ -19,11 +19,13 @@ class TestLoop final : public EventLoop {
  public:
   void Post(Task task) override { tasks_.push_back(std::move(task)); }
   TimerId RunAt(MonoTime due, Task task) override {
+    AssertOnLoop();
     const uint64_t id = ++last_timer_;
     timers_.emplace(std::make_pair(due, id), std::move(task));
     return TimerId{id};
   }
   bool Cancel(TimerId timer) override {
+    AssertOnLoop();
     for (auto it = timers_.begin(); it != timers_.end(); ++it) {
       if (it->first.second == static_cast<uint64_t>(timer)) {
         timers_.erase(it);
@@ -32,7 +34,7 @@ class TestLoop final : public EventLoop {
     }
     return false;
   }
-  bool OnLoop() const override { return true; }
+  bool OnLoop() const override { return !is_on_pool; }
   const Clock& clock() const override { return clock_; }
 
   // Runs posted tasks until none is left.
@@ -62,6 +64,9 @@ class TestLoop final : public EventLoop {
   void StepWallClock(Millis by) { clock_.wall_origin += by.count(); }
   size_t timer_count() const { return timers_.size(); }
 
+  // Set while a TestPool runs or destroys a piece of work.
+  static inline thread_local bool is_on_pool = false;
+
  private:
   struct TestClock final : Clock {
     MonoTime now{std::chrono::seconds(1000)};
@@ -82,13 +87,13 @@ class TestPool final : public BlockingPool {
  public:
   explicit TestPool(EventLoop* loop) : loop_(loop) {}
   void Run(Task work) override {
-    if (!hold) return loop_->Post(std::move(work));
+    if (!hold) return Start(std::move(work));
     held.push_back(std::move(work));
   }
   int width() const override { return threads; }
   void Release() {
     hold = false;
-    for (; !held.empty(); held.pop_front()) loop_->Post(std::move(held.front()));
+    for (; !held.empty(); held.pop_front()) Start(std::move(held.front()));
   }
 
   bool hold = false;
@@ -96,6 +101,14 @@ class TestPool final : public BlockingPool {
   std::deque<Task> held;
 
  private:
+  void Start(Task work) {
+    loop_->Post([work = std::move(work)]() mutable {
+      TestLoop::is_on_pool = true;
+      std::exchange(work, nullptr)();
+      TestLoop::is_on_pool = false;
+    });
+  }
+
   EventLoop* const loop_;
 };
 
