@@ -29,15 +29,15 @@ bool AddLogReport(const TopicPartition& id, const Partition& partition, const Lo
                   pb::TellLogsRequest* request) {
   const Log* const log = partition.log();
   const bool is_unreadable = partition.lifecycle().is_unreadable();
-  if (!is_unreadable && (log == nullptr || !log->failure().ok() || partition.seat().is_writing()))
+  if (!is_unreadable && (log == nullptr || !log->failure().ok() || partition.handle().is_writing()))
     return false;
   auto* const out = is_unreadable ? request->add_unreadable() : request->add_partitions();
   out->set_topic_id(id.topic_id.ToBytes());
   out->set_partition(id.partition.value());
-  out->set_leader_epoch(partition.state().leader_epoch.value());
+  out->set_leader_epoch(partition.metadata().leader_epoch.value());
   if (is_unreadable) {
     out->set_has_intact_directory(
-        env.is_directory_intact(partition.state().DirectoryOf(env.caller.node_id)));
+        env.is_directory_intact(partition.metadata().DirectoryOf(env.caller.node_id)));
     return true;
   }
   // Where retention has left no record, the epoch in which the last one was written, or a later.

@@ -128,9 +128,9 @@ pb::Disks DescribeUnreadableLogs(const ReplicaManager& replicas, NodeId self) {
       out->set_path(partition->directory() + "/" + name.DirectoryName());
     out->set_error(std::string(why.message()));
     out->set_corrupt(absl::IsDataLoss(why));
-    out->set_has_other_leader(partition->state().leader != kNoNode &&
-                              partition->state().leader != self);
-    out->set_replicas(static_cast<int32_t>(partition->state().replication_factor()));
+    out->set_has_other_leader(partition->metadata().leader != kNoNode &&
+                              partition->metadata().leader != self);
+    out->set_replicas(static_cast<int32_t>(partition->metadata().replication_factor()));
   }
   return disks;
 }

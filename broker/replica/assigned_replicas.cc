@@ -22,17 +22,19 @@ using kafka::KafkaStatus;
 
 // Partitions of a delta that one task applies.
 constexpr size_t kPartitionsPerSlice = 2000;
+// How often a partition that has left is checked while its log is with a disk that hangs.
+constexpr Micros kHungLogCheck = std::chrono::seconds(1);
 
 }  // namespace
 
-AssignedReplicas::AssignedReplicas(std::shared_ptr<PartitionEnv> env,
-                                   const ReplicaManagerOptions& options,
+AssignedReplicas::AssignedReplicas(PartitionEnv* env, const ReplicaManagerOptions& options,
                                    std::function<void()> on_first_image)
-    : env_(std::move(env)), options_(options), on_first_image_(std::move(on_first_image)) {}
+    : env_(env), options_(options), on_first_image_(std::move(on_first_image)) {}
 
-void AssignedReplicas::CancelTimers() {
-  for (const auto& [id, partition] : all()) partition->CancelTimers();
-  departures_.CancelTimers();
+bool AssignedReplicas::HasRetiredIn(const LogDirectory& directory) const {
+  return std::ranges::any_of(retired_, [&directory](const auto& one) {
+    return one->handle().directory() == &directory && !one->handle().is_idle();
+  });
 }
 
 bool AssignedReplicas::IsAssigned(const TopicPartition& id) const {
@@ -52,7 +54,7 @@ absl::Status AssignedReplicas::Missing(const TopicPartition& id, LeaderHint* hin
 std::vector<TopicPartition> AssignedReplicas::Leaderships() const {
   std::vector<TopicPartition> led;
   for (const auto& [id, partition] : all()) {
-    if (partition->state().leader == options_.broker) led.push_back(id);
+    if (partition->metadata().leader == options_.broker) led.push_back(id);
   }
   return led;
 }
@@ -121,9 +123,7 @@ void AssignedReplicas::ApplySlice(const std::shared_ptr<Applying>& applying) {
     }
   }
   if (!is_stopping() && end < applying->partitions.size()) {
-    return env_->loop->Post([env = env_, this, applying] {
-      if (env->alive) ApplySlice(applying);
-    });
+    return env_->loop->Post(guard_.Wrap([this, applying] { ApplySlice(applying); }));
   }
   if (!is_stopping()) FinishApplying(*applying);
   is_applying_ = false;
@@ -203,43 +203,53 @@ void AssignedReplicas::ApplyPartition(const TopicPartition& id, const MetadataIm
   if (is_new) {
     const LogName name{topic->name, id.partition, id.topic_id};
     partitions_.Put(
-        id, std::make_shared<Partition>(env_, name, ConfigOf(*topic), !first_image_applied_));
+        std::make_unique<Partition>(env_, name, ConfigOf(*topic), !first_image_applied_));
   }
-  const std::shared_ptr<Partition> partition = Find(id)->shared_from_this();
+  Partition* const partition = Find(id);
   partition->lifecycle().Apply(*state);  // it says in which log directory the replica is
   if (is_new) Open(partition);
 }
 
-void AssignedReplicas::Open(const std::shared_ptr<Partition>& partition) {
+void AssignedReplicas::Open(Partition* partition) {
   if (departures_.MayOpen(partition)) partition->lifecycle().Open();
 }
 
 void AssignedReplicas::Drop(const TopicPartition& id, const MetadataImage& previous) {
-  const std::shared_ptr<Partition> partition = partitions_.Take(id);
+  std::unique_ptr<Partition> partition = partitions_.Take(id);
   if (partition == nullptr) return;
   const Log* const log = partition->log();
   const LeaderEpoch log_epoch =
       log == nullptr ? kNoLeaderEpoch : log->latest_epoch().value_or(kNoLeaderEpoch);
-  if (MustQuarantineReplica(options_.broker, id, partition->state(), previous, *image_,
+  if (MustQuarantineReplica(options_.broker, id, partition->metadata(), previous, *image_,
                             log_epoch) &&
       !MUTANT("delete-unassigned-logs")) {
     to_quarantine_.insert(id);
   }
-  departures_.Begin(partition);
-  Retire(partition);
+  departures_.Begin(partition.get());
+  Retire(std::move(partition));
 }
 
-void AssignedReplicas::Retire(const std::shared_ptr<Partition>& partition) {
-  partition->lifecycle().Leave(
-      [this, weak = std::weak_ptr<Partition>(partition)](std::unique_ptr<Log> log) {
-        if (const auto retired = weak.lock()) OnRetired(retired, std::move(log));
-      });
+void AssignedReplicas::Retire(std::unique_ptr<Partition> partition) {
+  const auto retired = retired_.insert(retired_.end(), std::move(partition));
+  (*retired)->lifecycle().Leave(
+      [this, retired](std::unique_ptr<Log> log) { OnRetired(retired, std::move(log)); });
 }
 
-void AssignedReplicas::OnRetired(const std::shared_ptr<Partition>& partition,
-                                 std::unique_ptr<Log> log) {
+void AssignedReplicas::DestroySoon(Retired::iterator retired) {
+  // Its last tasks come first: the cancelled turns, and the fetches that it has woken.
+  env_->loop->Post(guard_.Wrap([this, retired] {
+    if ((*retired)->handle().is_idle()) {
+      retired_.erase(retired);
+    } else {
+      env_->loop->RunAfter(kHungLogCheck, guard_.Wrap([this, retired] { DestroySoon(retired); }));
+    }
+  }));
+}
+
+void AssignedReplicas::OnRetired(Retired::iterator retired, std::unique_ptr<Log> log) {
+  Partition* const partition = retired->get();
   departures_.End(partition);
-  env_->returns->NoteDeparture(partition);
+  DestroySoon(retired);
   if (is_stopping()) {
     if (log != nullptr) {
       stop_->logs.push_back({partition->log_name(), std::move(log), partition->high_watermark()});
@@ -257,17 +267,18 @@ void AssignedReplicas::OnRetired(const std::shared_ptr<Partition>& partition,
   } else {
     env_->logs->remover().Remove(partition->log_name(), std::move(log));
   }
-  for (const auto& next : departures_.TakeWaiting(*partition)) Open(next);
+  for (Partition* const next : departures_.TakeWaiting(*partition)) Open(next);
 }
 
 void AssignedReplicas::Renew(const TopicPartition& id) {
-  const Partition& failed = *all().at(id);
+  const auto retired = retired_.insert(retired_.end(), partitions_.Take(id));
+  const Partition& failed = **retired;
   QCHECK(failed.Is<replica::Leaving>());
-  const auto renewed = std::make_shared<Partition>(env_, failed.log_name(), failed.config(),
-                                                   /*found_at_start=*/true);
-  partitions_.Put(id, renewed);
-  renewed->lifecycle().Apply(*image_->FindPartition(id));
-  Open(renewed);
+  DestroySoon(retired);
+  partitions_.Put(std::make_unique<Partition>(env_, failed.log_name(), failed.config(),
+                                              /*found_at_start=*/true));
+  Find(id)->lifecycle().Apply(*image_->FindPartition(id));
+  Open(Find(id));
 }
 
 void AssignedReplicas::Stop(bool clean, Task done) {
@@ -277,8 +288,8 @@ void AssignedReplicas::Stop(bool clean, Task done) {
   departures_.DropWaiting();
   auto partitions = partitions_.TakeAll();
   // All are noted before the first retires, so that the stop ends once and last.
-  for (const auto& [id, partition] : partitions) departures_.Begin(partition);
-  for (const auto& [id, partition] : partitions) Retire(partition);
+  for (const auto& [id, partition] : partitions) departures_.Begin(partition.get());
+  for (auto& [id, partition] : partitions) Retire(std::move(partition));
   if (partitions.empty()) FinishStop();
 }
 

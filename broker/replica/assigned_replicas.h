@@ -10,12 +10,14 @@
 #pragma once
 
 #include <functional>
+#include <list>
 #include <memory>
 #include <optional>
 #include <set>
 #include <utility>
 #include <vector>
 
+#include "base/guard.h"
 #include "broker/replica/log_dirs/departures.h"
 #include "broker/replica/partition_table.h"
 #include "metadata/metadata_delta.h"
@@ -29,7 +31,7 @@ class AssignedReplicas {
  public:
   // `options` outlives this, and `env` is filled before the first call. `on_first_image` runs once
   // the partitions of the first image exist.
-  AssignedReplicas(std::shared_ptr<PartitionEnv> env, const ReplicaManagerOptions& options,
+  AssignedReplicas(PartitionEnv* env, const ReplicaManagerOptions& options,
                    std::function<void()> on_first_image);
 
   const MetadataImage& image() const { return *image_; }
@@ -49,6 +51,8 @@ class AssignedReplicas {
   bool has_applied_image() const { return first_image_applied_; }
   // Whether all partitions have the metadata of one image.
   bool is_settled() const { return first_image_applied_ && !is_applying_; }
+  // Whether a partition that has left still has a write or job in `directory`.
+  bool HasRetiredIn(const LogDirectory& directory) const;
   bool is_stopping() const { return stop_.has_value(); }
 
   // See ReplicaManager::ApplyImage.
@@ -59,11 +63,10 @@ class AssignedReplicas {
   void Renew(const TopicPartition& id);
   // Makes all partitions leave, and then closes their logs. See ReplicaManager::Stop.
   void Stop(bool clean, Task done);
-  // Call it before PartitionEnv::alive turns false.
-  void CancelTimers();
 
  private:
   struct Applying;
+  using Retired = std::list<std::unique_ptr<Partition>>;
   struct Stopping {
     bool is_clean = false;
     Task done;  // Null once the logs are being closed.
@@ -77,25 +80,29 @@ class AssignedReplicas {
   // The configuration of `topic` in the newest image. Callers handle a topic's partitions one after
   // the other, so it is computed once for all of them.
   const ReplicaConfig& ConfigOf(const TopicImage& topic);
-  void Open(const std::shared_ptr<Partition>& partition);
+  void Open(Partition* partition);
   void Drop(const TopicPartition& id, const MetadataImage& previous);
   // REQUIRES: `partition` is among departures_.
-  void Retire(const std::shared_ptr<Partition>& partition);
-  void OnRetired(const std::shared_ptr<Partition>& partition, std::unique_ptr<Log> log);
+  void Retire(std::unique_ptr<Partition> partition);
+  void OnRetired(Retired::iterator retired, std::unique_ptr<Log> log);
+  // Destroys the partition in a later task, once its log is idle.
+  void DestroySoon(Retired::iterator retired);
   void FinishStop();
 
-  const std::shared_ptr<PartitionEnv> env_;
+  PartitionEnv* const env_;
   const ReplicaManagerOptions& options_;
   const std::function<void()> on_first_image_;
   ImagePtr image_ = std::make_shared<const MetadataImage>();
   std::optional<std::pair<Uuid, ReplicaConfig>> latest_config_;  // by image_
   PartitionTable partitions_;
+  Retired retired_;  // Leaving
   Departures departures_;
   // The departures whose logs are not removed (quarantine_rules.h).
   std::set<TopicPartition> to_quarantine_;
   bool first_image_applied_ = false;
   bool is_applying_ = false;
   std::optional<Stopping> stop_;
+  Guard guard_;
 };
 
 }  // namespace quorate

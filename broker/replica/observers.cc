@@ -29,7 +29,7 @@ void Observers::Tell(const Partition& partition, std::function<void(PartitionObs
 }
 
 void Observers::OnBecomeLeader(const Partition& partition) {
-  Tell(partition, [id = partition.id(), epoch = partition.state().leader_epoch](
+  Tell(partition, [id = partition.id(), epoch = partition.metadata().leader_epoch](
                       PartitionObserver* observer) { observer->OnBecomeLeader(id, epoch); });
   if (env_.on_open_transactions && partition.log()->producers().table().FirstOpenTransaction())
     env_.loop->Post(guard_.Wrap([this, id = partition.id()] { env_.on_open_transactions(id); }));

@@ -1,6 +1,6 @@
 // broker/replica/partition_table.h
 //
-// PartitionTable has the partitions of a broker: in order for whoever visits them all, and hashed
+// PartitionTable owns the partitions of a broker: in order for whoever visits them all, and hashed
 // for the lookup that each appended or fetched batch needs.
 //
 // Thread-compatible: owned by AssignedReplicas.
@@ -8,20 +8,22 @@
 
 #include <map>
 #include <memory>
-#include <utility>
 
 #include "absl/container/flat_hash_map.h"
-#include "base/check.h"
 #include "base/ids.h"
+#include "broker/replica/weak_ref.h"
 
 namespace quorate {
 
 class Partition;
 
+// For tasks and jobs that may end after the partition is gone.
+using PartitionRef = WeakRef<Partition>;
+
 // Invariant: both maps have the same partitions.
 class PartitionTable {
  public:
-  using Map = std::map<TopicPartition, std::shared_ptr<Partition>>;
+  using Map = std::map<TopicPartition, std::unique_ptr<Partition>>;
 
   const Map& all() const { return ordered_; }
   // Null if there is none.
@@ -30,23 +32,11 @@ class PartitionTable {
     return found == hashed_.end() ? nullptr : found->second;
   }
 
-  // Adds the partition, or replaces the one of that id.
-  void Put(const TopicPartition& id, std::shared_ptr<Partition> partition) {
-    QCHECK(partition != nullptr);
-    hashed_[id] = partition.get();
-    ordered_[id] = std::move(partition);
-  }
+  // REQUIRES: there is none of its id.
+  void Put(std::unique_ptr<Partition> partition);
   // Null if there is none.
-  std::shared_ptr<Partition> Take(const TopicPartition& id) {
-    hashed_.erase(id);
-    auto node = ordered_.extract(id);
-    QCHECK_EQ(hashed_.size(), ordered_.size());
-    return node.empty() ? nullptr : std::move(node.mapped());
-  }
-  Map TakeAll() {
-    hashed_.clear();
-    return std::exchange(ordered_, {});
-  }
+  std::unique_ptr<Partition> Take(const TopicPartition& id);
+  Map TakeAll();
 
  private:
   Map ordered_;

@@ -29,12 +29,14 @@ DirectoryOutline::Replica CopyOf(const Partition& partition, int64_t size, int64
 
 }  // namespace
 
-ReplicaDirectories::ReplicaDirectories(const std::shared_ptr<PartitionEnv>& env,
-                                       AssignedReplicas& replicas)
+ReplicaDirectories::ReplicaDirectories(PartitionEnv* env, AssignedReplicas& replicas)
     : env_(env),
       replicas_(replicas),
       mover_(*env),
-      returns_({env.get(), [this] { return replicas_.is_settled(); },
+      returns_({env,
+                [this](const LogDirectory& directory) {
+                  return replicas_.is_settled() && !replicas_.HasRetiredIn(directory);
+                },
                 [this](const TopicPartition& id) { replicas_.Renew(id); },
                 [this](const std::string& directory) { OnReturned(directory); }}) {}
 
@@ -60,21 +62,16 @@ void ReplicaDirectories::Start(const std::set<std::string>& hanging) {
 }
 
 void ReplicaDirectories::OnFailed(const std::string& directory, const absl::Status& why) {
-  std::vector<std::shared_ptr<Partition>> lost;
+  std::vector<Partition*> lost;
   for (const auto& [id, partition] : replicas_.all()) {
     // One that is still being opened does not know its directory.
-    const LogDirectory* const disk = partition->seat().directory() != nullptr
-                                         ? partition->seat().directory()
+    const LogDirectory* const disk = partition->handle().directory() != nullptr
+                                         ? partition->handle().directory()
                                          : env_->logs->DirectoryOf(partition->log_name());
     const bool waits = partition->directory().empty() && disk != nullptr && !disk->hangs();
-    if (disk != nullptr && disk->path() == directory && !waits) lost.push_back(partition);
+    if (disk != nullptr && disk->path() == directory && !waits) lost.push_back(partition.get());
   }
-  for (const auto& partition : lost) {
-    partition->lifecycle().GoOffline(why);
-    // It may have put off a new state until the end of a write that hangs.
-    const PartitionState* const state = replicas_.image().FindPartition(partition->id());
-    if (state != nullptr && partition->seat().is_writing()) partition->lifecycle().Apply(*state);
-  }
+  for (Partition* const partition : lost) partition->lifecycle().GoOffline(why);
   if (env_->on_directory_failed) env_->on_directory_failed(directory, why);
 }
 
@@ -83,7 +80,8 @@ void ReplicaDirectories::OnHangs(const std::string& directory, const absl::Statu
   QCHECK(found != nullptr);
   returns_.Cancel(found);
   found->Hang(why);
-  for (const auto& partition : replicas_.departures().All()) partition->lifecycle().GoOffline(why);
+  for (Partition* const partition : replicas_.departures().All())
+    partition->lifecycle().GoOffline(why);
 }
 
 void ReplicaDirectories::OnResponds(const std::string& directory) {
@@ -94,7 +92,7 @@ void ReplicaDirectories::OnResponds(const std::string& directory) {
 
 void ReplicaDirectories::OnReturned(const std::string& directory) {
   replicas_.SetAsideUnassigned();
-  mover_.OnDirectoryReturned(directory);
+  mover_.OnDirectoryReturned();
   if (env_->on_directory_returned) env_->on_directory_returned(directory);
 }
 
@@ -135,19 +133,25 @@ void ReplicaDirectories::Describe(const std::optional<std::set<TopicPartition>>&
   } else {
     for (const auto& [id, partition] : replicas_.all()) add(*partition);
   }
-  env_->pool->RunThen(
-      env_->loop,
-      [outlines = std::move(outlines), disk_bytes = env_->disk_bytes,
-       nearly_full = env_->nearly_full]() mutable {
-        for (DirectoryOutline& outline : outlines) {
-          if (outline.failed || !disk_bytes) continue;
-          std::tie(outline.total_bytes, outline.usable_bytes) = disk_bytes(outline.path);
-          outline.nearly_full = nearly_full && nearly_full(outline.path);
-        }
-        return std::move(outlines);
+  DescribeSpace(std::move(outlines), 0, std::move(done));
+}
+
+void ReplicaDirectories::DescribeSpace(std::vector<DirectoryOutline> outlines, size_t index,
+                                       ReplicaApi::DirectoriesDone done) {
+  while (index < outlines.size() && (outlines[index].failed || !env_->disk_bytes)) ++index;
+  if (index == outlines.size()) return done(std::move(outlines));
+  const std::string path = outlines[index].path;
+  env_->logs->directories().ByPath(path)->Submit(
+      DiskJob::kCommon,
+      [path, disk_bytes = env_->disk_bytes, nearly_full = env_->nearly_full] {
+        return std::tuple_cat(disk_bytes(path), std::tuple(nearly_full && nearly_full(path)));
       },
-      [env = env_, done = std::move(done)](std::vector<DirectoryOutline> outlines) mutable {
-        if (env->alive) done(std::move(outlines));
+      [this, outlines = std::move(outlines), index,
+       done = std::move(done)](const auto& space) mutable {
+        DirectoryOutline& outline = outlines[index];
+        if (space.ok())
+          std::tie(outline.total_bytes, outline.usable_bytes, outline.nearly_full) = *space;
+        DescribeSpace(std::move(outlines), index + 1, std::move(done));
       });
 }
 
@@ -155,7 +159,7 @@ bool ReplicaDirectories::IsOutdated(const std::string& directory) {
   if (!outdated_) {
     outdated_.emplace();
     for (const auto& [id, partition] : replicas_.all()) {
-      if (HasWrongDisk(env_->broker, partition->state().recovery) &&
+      if (HasWrongDisk(env_->broker, partition->metadata().recovery) &&
           outdated_->insert(partition->directory()).second) {
         LOG(WARNING) << "no replica moves from or to " << partition->directory()
                      << ": it is an old or incomplete copy, and partitions wait for the right disk";

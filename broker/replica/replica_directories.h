@@ -23,7 +23,7 @@ namespace quorate {
 class ReplicaDirectories {
  public:
   // All arguments outlive this.
-  ReplicaDirectories(const std::shared_ptr<PartitionEnv>& env, AssignedReplicas& replicas);
+  ReplicaDirectories(PartitionEnv* env, AssignedReplicas& replicas);
 
   // Complete logs of deleted topics that can be restored, as the start found them; by topic.
   std::vector<TopicPartition> KeptAtStart() const { return env_->logs->restorable().All(); }
@@ -64,11 +64,14 @@ class ReplicaDirectories {
   DirectoryReturns& returns() { return returns_; }
 
  private:
+  // Fills in the space of the directories from `index` on, and then calls `done`.
+  void DescribeSpace(std::vector<DirectoryOutline> outlines, size_t index,
+                     ReplicaApi::DirectoriesDone done);
   void OnReturned(const std::string& directory);
   // True if partitions wait for the right disk in place of this directory.
   bool IsOutdated(const std::string& directory);
 
-  const std::shared_ptr<PartitionEnv>& env_;
+  PartitionEnv* const env_;
   AssignedReplicas& replicas_;
   std::optional<std::set<std::string>> outdated_;  // Computed at the first need in each image.
   DiskMover mover_;

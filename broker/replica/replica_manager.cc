@@ -28,6 +28,12 @@ Micros FetchPatience(const ReplicaManagerOptions& options) {
                                    std::chrono::seconds(30));
 }
 
+PartitionEnv PartitionEnvFor(const ReplicaManagerEnv& env) {
+  PartitionEnv shared;
+  static_cast<ReplicaManagerEnv&>(shared) = env;
+  return shared;
+}
+
 FetcherEnv FetcherEnvFor(const PartitionEnv* shared, const ReplicaManagerOptions& options) {
   FetcherEnv fetchers{.shared = shared};
   fetchers.wait_max = options.replica_fetch_wait_max;
@@ -52,7 +58,7 @@ std::string DescribeSetting(const MetadataImage& image, const ReplicaManagerOpti
 
 ReplicaManager::ReplicaManager(const ReplicaManagerEnv& env, ReplicaManagerOptions options)
     : options_(std::move(options)),
-      shared_(std::make_shared<PartitionEnv>(env)),
+      shared_(PartitionEnvFor(env)),
       throttles_(env.loop),
       logs_(LogDirsEnv{env.loop, env.pool, env.file_system, env.random,
                        [this](const std::string& directory, const absl::Status& why) {
@@ -64,58 +70,50 @@ ReplicaManager::ReplicaManager(const ReplicaManagerEnv& env, ReplicaManagerOptio
                        env.read_pool, env.writers, options_.request_memory_bytes},
             options_.log_directories, options_.checkpoint_interval),
       purgatory_(env.loop,
-                 [this](const TopicPartition& id,
-                        FetchPartitionResult* error) -> std::shared_ptr<Partition> {
-                   if (Partition* const partition = Find(id)) return partition->shared_from_this();
+                 [this](const TopicPartition& id, FetchPartitionResult* error) -> Partition* {
+                   if (Partition* const partition = Find(id)) return partition;
                    error->status = assigned_.Missing(id, &error->current_leader);
                    return nullptr;
                  }),
-      times_(env.loop, env.pool),
+      times_(env.loop),
       retention_log_(env.loop,
                      [this](const std::string& topic, std::string_view key) {
                        return DescribeSetting(assigned_.image(), options_, topic, key);
                      }),
-      assigned_(shared_, options_, [this] { directories_.Start(options_.hanging_directories); }),
-      fetchers_(FetcherEnvFor(shared_.get(), options_)),
-      observers_(*shared_),
-      repairer_(*shared_),
-      scrubber_(*shared_, MUTANT("never-scrub") ? Micros(0) : options_.scrub_interval),
-      compactor_(*shared_, options_.compaction, [this] { return MayCompact(); }),
-      directories_(shared_, assigned_) {
-  shared_->partitions = &assigned_.all();
-  shared_->logs = &logs_;
-  shared_->purgatory = &purgatory_;
-  shared_->times = &times_;
-  shared_->repairer = &repairer_;
-  shared_->retention_log = &retention_log_;
-  shared_->throttles = &throttles_;
+      assigned_(&shared_, options_, [this] { directories_.Start(options_.hanging_directories); }),
+      fetchers_(FetcherEnvFor(&shared_, options_)),
+      observers_(shared_),
+      repairer_(shared_),
+      scrubber_(shared_, MUTANT("never-scrub") ? Micros(0) : options_.scrub_interval),
+      compactor_(shared_, options_.compaction, [this] { return MayCompact(); }),
+      directories_(&shared_, assigned_),
+      retention_timer_(env.loop) {
+  shared_.partitions = &assigned_.all();
+  shared_.logs = &logs_;
+  shared_.purgatory = &purgatory_;
+  shared_.times = &times_;
+  shared_.repairer = &repairer_;
+  shared_.retention_log = &retention_log_;
+  shared_.throttles = &throttles_;
   throttles_.leader.SetRate(options_.leader_throttled_rate);
   throttles_.follower.SetRate(options_.follower_throttled_rate);
   directories_.mover().SetRate(options_.disk_move_rate);
   logs_.directories().SetCordoned(options_.cordoned_directories);
-  shared_->fetchers = &fetchers_;
-  shared_->observers = &observers_;
-  shared_->returns = &directories_.returns();
-  shared_->broker = options_.broker;
-  shared_->lag_max = options_.replica_lag_max;
-  shared_->endpoint_of = [this](NodeId id) -> std::optional<Endpoint> {
+  shared_.fetchers = &fetchers_;
+  shared_.observers = &observers_;
+  shared_.broker = options_.broker;
+  shared_.lag_max = options_.replica_lag_max;
+  shared_.endpoint_of = [this](NodeId id) -> std::optional<Endpoint> {
     const BrokerImage* const broker = assigned_.image().FindBroker(id);
     if (broker == nullptr || broker->replication_listener.port == 0) return std::nullopt;
     return Endpoint{broker->replication_listener.host, broker->replication_listener.port};
   };
-  shared_->brokers = [this](NodeId id) {
+  shared_.brokers = [this](NodeId id) {
     const BrokerImage* const broker = assigned_.image().FindBroker(id);
     if (broker == nullptr) return BrokerView{};
     return BrokerView{broker->epoch, broker->IsActive(), broker->fenced,
                       &broker->failed_directories, &logs_.directories().stalled()};
   };
-}
-
-ReplicaManager::~ReplicaManager() {
-  shared_->loop->Cancel(retention_timer_);
-  assigned_.CancelTimers();
-  shared_->alive = false;
-  shared_->barriers = {};  // postponed swaps own partitions, which own shared_
 }
 
 absl::StatusOr<BrokerEpoch> ReplicaManager::Start() {
@@ -151,7 +149,7 @@ void ReplicaManager::ApplyImage(ImagePtr image, const MetadataDelta& delta, Task
 
 bool ReplicaManager::MayCompact() const {
   if (FeatureLevel(assigned_.image(), kMetadataLevelFeature, 0) >= kCompactionLevel) return true;
-  if (shared_->on_level_needed) shared_->on_level_needed(kCompactionLevel);
+  if (shared_.on_level_needed) shared_.on_level_needed(kCompactionLevel);
   return false;
 }
 
@@ -168,9 +166,9 @@ void ReplicaManager::WakeConsumersOfFollowers() {
 }
 
 void ReplicaManager::Stop(bool clean, Task done) {
-  shared_->loop->AssertOnLoop();
+  shared_.loop->AssertOnLoop();
   fetchers_.Stop();
-  shared_->loop->Cancel(std::exchange(retention_timer_, TimerId::kNone));
+  retention_timer_.Cancel();
   scrubber_.Stop();
   repairer_.Stop();
   compactor_.Stop();
@@ -182,32 +180,27 @@ void ReplicaManager::Stop(bool clean, Task done) {
 // --- Retention ---
 
 void ReplicaManager::ArmRetention() {
-  if (retention_timer_ != TimerId::kNone || assigned_.is_stopping() || assigned_.all().empty())
-    return;
-  retention_timer_ = shared_->loop->RunAfter(options_.retention_check_interval, [this] {
-    retention_timer_ = TimerId::kNone;
-    RunRetention(TopicPartition{});
-  });
+  if (retention_timer_.is_set() || assigned_.is_stopping() || assigned_.all().empty()) return;
+  retention_timer_.RunAfter(options_.retention_check_interval,
+                            [this] { RunRetention(TopicPartition{}); });
 }
 
 void ReplicaManager::RunRetention(TopicPartition from) {
   if (assigned_.is_stopping()) return;
-  if (shared_->barriers.cleanup.is_closed())
-    return shared_->barriers.cleanup.Await([this, from] { RunRetention(from); });
+  if (shared_.barriers.cleanup.is_closed())
+    return shared_.barriers.cleanup.Await([this, from] { RunRetention(from); });
   auto it = assigned_.all().lower_bound(from);
   for (int i = 0; i < kRetentionChunk && it != assigned_.all().end(); ++i, ++it) {
     it->second->maintenance().RunRetention();
   }
   if (it == assigned_.all().end()) return ArmRetention();
-  shared_->loop->Post([shared = shared_, this, next = it->first] {
-    if (shared->alive) RunRetention(next);
-  });
+  shared_.loop->Post(guard_.Wrap([this, next = it->first] { RunRetention(next); }));
 }
 
 // --- Requests ---
 
 void ReplicaManager::Append(AppendRequest request, AppendDone done) {
-  shared_->loop->AssertOnLoop();
+  shared_.loop->AssertOnLoop();
   Partition* const partition = Find(request.partition);
   if (partition == nullptr) {
     AppendOutcome outcome;
@@ -252,7 +245,7 @@ void ReplicaManager::AskEach(const std::vector<Query>& queries, Done done, Ask a
 }
 
 void ReplicaManager::ListOffsets(std::vector<ListOffsetsQuery> queries, ListOffsetsDone done) {
-  shared_->loop->AssertOnLoop();
+  shared_.loop->AssertOnLoop();
   AskEach<ListOffsetsOutcome>(
       queries, std::move(done),
       [](Partition* partition, const ListOffsetsQuery& query, OffsetDone take) {
@@ -261,7 +254,7 @@ void ReplicaManager::ListOffsets(std::vector<ListOffsetsQuery> queries, ListOffs
 }
 
 void ReplicaManager::Trim(std::vector<TrimQuery> queries, TrimAllDone done) {
-  if (!shared_->barriers.cleanup.is_closed() || queries.empty())
+  if (!shared_.barriers.cleanup.is_closed() || queries.empty())
     return TrimNow(std::move(queries), std::move(done));
   // It waits for a backup, but not so long that the client gives up.
   const Micros wait = std::min<Micros>(queries.front().patience / 2, std::chrono::seconds(10));
@@ -269,12 +262,11 @@ void ReplicaManager::Trim(std::vector<TrimQuery> queries, TrimAllDone done) {
       [this, queries = std::move(queries), done = std::move(done)]() mutable {
         TrimNow(std::move(queries), std::move(done));
       });
-  const auto once = [trim, weak = std::weak_ptr(shared_)] {
-    const auto shared = weak.lock();
-    if (shared != nullptr && shared->alive && *trim) std::exchange(*trim, nullptr)();
-  };
-  shared_->barriers.cleanup.Await(once);
-  shared_->loop->RunAfter(wait, once);
+  const auto once = guard_.Wrap([trim] {
+    if (*trim) std::exchange(*trim, nullptr)();
+  });
+  shared_.barriers.cleanup.Await(once);
+  shared_.loop->RunAfter(wait, once);
 }
 
 void ReplicaManager::TrimNow(std::vector<TrimQuery> queries, TrimAllDone done) {
@@ -337,7 +329,7 @@ std::optional<ProducerView> ReplicaManager::ViewProducer(const TopicPartition& i
     const std::optional<LeaderEpoch> begun =
         Find(id)->log()->EpochAt(entry->transaction_first_offset);
     view.has_transaction_in_doubt =
-        begun.value_or(LeaderEpoch(0)) < FirstCompleteEpoch(Find(id)->state());
+        begun.value_or(LeaderEpoch(0)) < FirstCompleteEpoch(Find(id)->metadata());
   }
   return view;
 }
@@ -391,25 +383,25 @@ ReplicaManagerStats ReplicaManager::stats() const {
     stats.away_partitions +=
         partition->lifecycle().current().As<replica::Offline>().is_directory_absent();
   }
-  stats.truncations = shared_->truncations;
-  stats.disk_changes = shared_->disk_changes;
+  stats.truncations = shared_.truncations;
+  stats.disk_changes = shared_.disk_changes;
   stats.stray_directories = logs_.stray_count();
   return stats;
 }
 
 void ReplicaManager::Read(BrokerReadings* out) const {
-  out->logs_opened = shared_->logs_opened;
-  out->logs_opening = shared_->logs_opening;
+  out->logs_opened = shared_.logs_opened;
+  out->logs_opening = shared_.logs_opening;
   out->parked_fetches = purgatory_.parked_count();
-  out->isr_shrinks = shared_->isr_shrinks;
-  out->isr_expands = shared_->isr_expands;
-  out->failed_isr_updates = shared_->failed_isr_updates;
+  out->isr_shrinks = shared_.isr_shrinks;
+  out->isr_expands = shared_.isr_expands;
+  out->failed_isr_updates = shared_.failed_isr_updates;
   out->scrubbed_bytes = scrubber_.scrubbed_bytes();
   out->damaged_places = repairer_.corrupt_places();
   out->mended_places = repairer_.repaired_places();
-  out->traffic = shared_->traffic.Sum();
-  out->topics.reserve(shared_->traffic.topics().size());
-  for (const auto& [topic, traffic] : shared_->traffic.topics()) {
+  out->traffic = shared_.traffic.Sum();
+  out->topics.reserve(shared_.traffic.topics().size());
+  for (const auto& [topic, traffic] : shared_.traffic.topics()) {
     if (*traffic != TopicTraffic()) out->topics.emplace_back(topic, *traffic);
   }
 }

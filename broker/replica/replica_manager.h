@@ -28,6 +28,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/clock.h"
+#include "base/guard.h"
 #include "base/task.h"
 #include "broker/readings/broker_readings.h"
 #include "broker/replica/assigned_replicas.h"
@@ -45,6 +46,7 @@
 #include "broker/replica/partition/partition_observer.h"
 #include "broker/replica/replica_api.h"
 #include "broker/replica/replica_directories.h"
+#include "broker/replica/timer.h"
 #include "metadata/metadata_delta.h"
 #include "metadata/metadata_image.h"
 
@@ -94,7 +96,6 @@ struct ReplicaManagerStats {
 class ReplicaManager final : public ReplicaApi {
  public:
   ReplicaManager(const ReplicaManagerEnv& env, ReplicaManagerOptions options);
-  ~ReplicaManager() override;
   ReplicaManager(const ReplicaManager&) = delete;
   ReplicaManager& operator=(const ReplicaManager&) = delete;
 
@@ -132,10 +133,10 @@ class ReplicaManager final : public ReplicaApi {
 
   // Call it with the registrations of this broker's earlier processes, before the first ApplyImage.
   void NoteEarlierProcess(const BrokerImage& earlier) {
-    shared_->follows_shutdown = earlier.in_controlled_shutdown;
+    shared_.follows_shutdown = earlier.in_controlled_shutdown;
   }
   // See Handover::IsPredicted.
-  void PredictHandovers(bool predicts) { shared_->predicts_handovers = predicts; }
+  void PredictHandovers(bool predicts) { shared_.predicts_handovers = predicts; }
 
   // Call it for each change of the metadata, also before the first ApplyImage. A log that is found
   // later is removed, and not quarantined, if this broker has seen the deletion of its topic.
@@ -175,7 +176,7 @@ class ReplicaManager final : public ReplicaApi {
   std::map<NodeId, MonoTime> LeadersInDoubt() const override { return fetchers_.InDoubt(); }
   std::optional<Offset> LogEndOffset(const TopicPartition& partition) const override;
   void CountDelivered(const TopicPartition& partition, int64_t bytes, int64_t records) override;
-  BackupBarriers* barriers() override { return &shared_->barriers; }
+  BackupBarriers* barriers() override { return &shared_.barriers; }
   void AddLeadersTo(pb::Cut* cut) const override;
 
   // --- Looking in ---
@@ -233,7 +234,7 @@ class ReplicaManager final : public ReplicaApi {
   bool MayCompact() const;
 
   ReplicaManagerOptions options_;
-  const std::shared_ptr<PartitionEnv> shared_;
+  PartitionEnv shared_;
   Throttles throttles_;
   LogManager logs_;
   FetchPurgatory purgatory_;
@@ -246,7 +247,8 @@ class ReplicaManager final : public ReplicaApi {
   Scrubber scrubber_;
   Compactor compactor_;
   ReplicaDirectories directories_;
-  TimerId retention_timer_ = TimerId::kNone;
+  Timer retention_timer_;
+  Guard guard_;
 };
 
 }  // namespace quorate

@@ -228,7 +228,7 @@ TEST(ReplicationTest, H5ThePoolCutsAForkWhileTheLoopGoesOn) {
   cluster.broker(1).pool->hold = true;
   cluster.hub().cut.clear();
   cluster.Run(std::chrono::seconds(2));
-  EXPECT_TRUE(forked->seat().job() == LogSeat::Job::kTruncate);
+  EXPECT_TRUE(forked->handle().job() == LogHandle::Job::kTruncate);
   EXPECT_TRUE(forked->Is<replica::Truncating>());
   cluster.Commit({IsrRecord(id.topic_id, 0, {2}, 2)});  // a newer epoch
   cluster.Run();

@@ -182,9 +182,9 @@ void Watcher::OnProcessEnds(SimNode& node) {
     const Partition* const partition = node.broker().replicas().Find(*watched.id);
     const Log* const log = partition == nullptr ? nullptr : partition->log();
     const bool may_have_left =
-        partition != nullptr && partition->state().leader_epoch < watched.left_before;
+        partition != nullptr && partition->metadata().leader_epoch < watched.left_before;
     if (may_have_left ||
-        (partition != nullptr && partition->seat().job() == LogSeat::Job::kTruncate)) {
+        (partition != nullptr && partition->handle().job() == LogHandle::Job::kTruncate)) {
       recoveries_.OnCut(id, watched.text);
       continue;
     }
@@ -203,9 +203,9 @@ void Watcher::OnProcessEnds(SimNode& node) {
       recoveries_.OnCut(id, watched.text);
     } else {
       const bool may_grow =
-          node.died_in_write() || partition->seat().is_writing() || !log->failure().ok() ||
+          node.died_in_write() || partition->handle().is_writing() || !log->failure().ok() ||
           MayGiveWayToQuarantinedLog(node.disk(), partition->directory(), watched.text);
-      recoveries_.OnEnd(id, watched.text, partition->seat().durable_end().value(),
+      recoveries_.OnEnd(id, watched.text, partition->handle().durable_end().value(),
                         may_grow ? INT64_MAX : log->end_offset().value(), partition->directory());
     }
   }
@@ -371,7 +371,7 @@ void Watcher::OnState(Watched& watched, const MetadataImage& image, const Partit
 void Watcher::LookAtClosedLog(const Watched& watched, SimNode& node) {
   const Partition* const partition = node.broker().replicas().Find(*watched.id);
   if (partition == nullptr || partition->log() != nullptr) return;
-  if (partition->seat().job() == LogSeat::Job::kTruncate)
+  if (partition->handle().job() == LogHandle::Job::kTruncate)
     recoveries_.OnCut(node.id().value(), watched.text);
   if (partition->lifecycle().damage().was_replaced()) OnFetchedAnew(watched, node);
 }

@@ -37,3 +37,15 @@ def test_the_first_stage_may_not_grow(tidy, monkeypatch, path, after, added, rej
     changed = read(path).replace(after, after + added)
     monkeypatch.setitem(tidy, "read", lambda name: changed if name == path else read(name))
     assert [problem.split()[2] for problem in tidy["rule_first_stage"]()] == [rejected + ","]
+
+
+@pytest.mark.parametrize(("file", "code", "problems"), [
+    ("log_dirs/disk_jobs.cc", "pool->RunThen(", 0),
+    ("maintenance/scrubber.cc", "env_.pool->RunThen(", 1),
+    ("maintenance/scrubber.cc", "directory->pool()->Run([", 1),
+    ("log_dirs/disk_jobs.cc", "std::shared_ptr<Partition> held;", 1),
+])
+def test_replicas_reach_the_pools_by_one_route(tidy, monkeypatch, file, code, problems):
+    monkeypatch.setitem(tidy, "SOURCES", [f"broker/replica/{file}"])
+    monkeypatch.setitem(tidy, "read", lambda _: code)
+    assert len(list(tidy["rule_disk_jobs"]())) == problems

@@ -8,19 +8,19 @@
 
 namespace quorate {
 
-ColdReads::ColdReads(std::shared_ptr<PartitionEnv> env, const LogSeat& seat,
-                     std::function<void()> on_loaded)
-    : env_(std::move(env)), seat_(seat), on_loaded_(std::move(on_loaded)) {}
+ColdReads::ColdReads(PartitionEnv* env, const LogHandle& handle, std::function<void()> on_loaded)
+    : env_(env), handle_(handle), on_loaded_(std::move(on_loaded)) {}
 
 ColdReads::~ColdReads() = default;
 
 ColdReads::Found ColdReads::Find(Offset from, int64_t max_bytes, bool may_load) {
-  QCHECK(seat_.log() != nullptr);
-  return Start(seat_.log()->PrepareLoad(from, max_bytes, env_->loop->Now()), may_load);
+  QCHECK(handle_.log() != nullptr);
+  return Start(handle_.log()->PrepareLoad(from, max_bytes, env_->loop->Now()), may_load);
 }
 
 ColdReads::Found ColdReads::FindAborted(Offset from, Offset upper, bool may_load) {
-  return Start(LoadJob::ForAborted(seat_.log()->state(), from, upper, env_->loop->Now()), may_load);
+  return Start(LoadJob::ForAborted(handle_.log()->state(), from, upper, env_->loop->Now()),
+               may_load);
 }
 
 ColdReads::Found ColdReads::Start(LoadJob job, bool may_load) {
@@ -38,23 +38,21 @@ ColdReads::Found ColdReads::Start(LoadJob job, bool may_load) {
 
 void ColdReads::Load(LoadJob job) {
   is_loading_ = true;
-  seat_.directory()->read_pool()->RunThen(
-      env_->loop,
+  handle_.directory()->Submit(
+      DiskJob::kRead,
       [job = std::move(job)]() mutable {
         job.Run();
         return std::move(job);
       },
-      guard_.Wrap([this](const LoadJob& done) {
-        if (env_->alive) OnLoaded(done);
-      }));
+      guard_.Wrap([this](const absl::StatusOr<LoadJob>& done) { OnLoaded(done); }));
 }
 
-void ColdReads::OnLoaded(const LoadJob& job) {
+void ColdReads::OnLoaded(const absl::StatusOr<LoadJob>& job) {
   QCHECK(is_loading_);
   is_loading_ = false;
-  if (seat_.log() != nullptr) seat_.log()->CompleteLoad(job, env_->loop->Now());
+  if (job.ok() && handle_.log() != nullptr) handle_.log()->CompleteLoad(*job, env_->loop->Now());
   const std::unique_ptr<LoadJob> next = std::move(next_);
-  if (next != nullptr && seat_.log() != nullptr) Load(std::move(*next));
+  if (next != nullptr && handle_.log() != nullptr) Load(std::move(*next));
   if (std::exchange(is_awaited_, false)) on_loaded_();
 }
 

@@ -13,7 +13,7 @@
 
 #include "base/guard.h"
 #include "base/ids.h"
-#include "broker/replica/partition/log_seat.h"
+#include "broker/replica/partition/log_handle.h"
 #include "broker/replica/partition/partition_env.h"
 
 namespace quorate {
@@ -26,9 +26,8 @@ class ColdReads {
     kOnDisk,   // no load was to begin
   };
 
-  // `seat` outlives this.
-  ColdReads(std::shared_ptr<PartitionEnv> env, const LogSeat& seat,
-            std::function<void()> on_loaded);
+  // `handle` outlives this.
+  ColdReads(PartitionEnv* env, const LogHandle& handle, std::function<void()> on_loaded);
   ~ColdReads();
 
   // Where the records are that a read of `max_bytes` from `from` on would send. REQUIRES: a log.
@@ -39,10 +38,10 @@ class ColdReads {
  private:
   Found Start(LoadJob job, bool may_load);
   void Load(LoadJob job);
-  void OnLoaded(const LoadJob& job);
+  void OnLoaded(const absl::StatusOr<LoadJob>& job);
 
-  const std::shared_ptr<PartitionEnv> env_;
-  const LogSeat& seat_;
+  PartitionEnv* const env_;
+  const LogHandle& handle_;
   const std::function<void()> on_loaded_;
   bool is_loading_ = false;
   bool is_awaited_ = false;  // somebody was told kLoading

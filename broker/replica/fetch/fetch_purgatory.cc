@@ -26,14 +26,6 @@ int64_t ResponseBytes(const FetchPartitionResult& result) {
 FetchPurgatory::FetchPurgatory(EventLoop* loop, Resolver resolver)
     : loop_(loop), resolver_(std::move(resolver)) {}
 
-FetchPurgatory::~FetchPurgatory() {
-  guard_.Close();
-  for (const auto& [id, fetch] : parked_) {
-    loop_->Cancel(fetch->timer);
-    loop_->Cancel(fetch->verification_timer);
-  }
-}
-
 void FetchPurgatory::Evaluate(Parked* fetch, uint32_t index) {
   FetchPartitionResult& slot = fetch->result.partitions[index];
   Partition* const partition = fetch->partitions[index].get();
@@ -70,9 +62,8 @@ bool FetchPurgatory::AwaitsVerification(const Parked& fetch) {
 }
 
 void FetchPurgatory::LimitVerificationWait(FetchId id, Parked* fetch) {
-  if (!AwaitsVerification(*fetch) || fetch->verification_timer != TimerId::kNone) return;
-  fetch->verification_timer = loop_->RunAfter(kVerificationWait, [this, id, fetch] {
-    fetch->verification_timer = TimerId::kNone;
+  if (!AwaitsVerification(*fetch) || fetch->verification_timer.is_set()) return;
+  fetch->verification_timer.RunAfter(kVerificationWait, [this, id, fetch] {
     fetch->may_await_verification = false;
     EvaluateWoken(id, fetch);
     if (IsReady(*fetch)) Answer(id);
@@ -82,8 +73,8 @@ void FetchPurgatory::LimitVerificationWait(FetchId id, Parked* fetch) {
 Partition* FetchPurgatory::Resolve(Parked* fetch) const {
   FetchPartitionResult& slot = fetch->result.partitions.emplace_back();
   slot.partition = fetch->spec.partitions[fetch->partitions.size()].partition;
-  Partition* const partition =
-      fetch->partitions.emplace_back(resolver_(slot.partition, &slot)).get();
+  Partition* const partition = resolver_(slot.partition, &slot);
+  fetch->partitions.push_back(partition == nullptr ? PartitionRef() : partition->ref());
   if (partition != nullptr) return partition;
   fetch->answer_now = true;
   RedirectToLeader(fetch->spec, fetch->spec.partitions[fetch->partitions.size() - 1],
@@ -128,7 +119,7 @@ FetchId FetchPurgatory::Fetch(FetchSpec spec, FetchDone done) {
   loop_->AssertOnLoop();
   const bool follower = spec.is_follower();
   if (follower) CompleteFetchOf(spec.replica);
-  auto fetch = std::make_unique<Parked>();
+  auto fetch = std::make_unique<Parked>(loop_);
   fetch->spec = std::move(spec);
   const size_t count = fetch->spec.partitions.size();
   fetch->partitions.reserve(count);
@@ -156,8 +147,7 @@ FetchId FetchPurgatory::Fetch(FetchSpec spec, FetchDone done) {
                                        fetch->spec.partitions[i]);
   }
   if (follower) by_follower_[fetch->spec.replica] = id;
-  if (!fetch->is_overdue)
-    fetch->timer = loop_->RunAfter(fetch->spec.max_wait, [this, id] { OnTimeUp(id); });
+  if (!fetch->is_overdue) fetch->timer.RunAfter(fetch->spec.max_wait, [this, id] { OnTimeUp(id); });
   LimitVerificationWait(id, fetch.get());
   parked_.emplace(id, std::move(fetch));
   if (session != nullptr) session->set_waiter(id);
@@ -168,7 +158,6 @@ FetchId FetchPurgatory::Fetch(FetchSpec spec, FetchDone done) {
 
 void FetchPurgatory::OnTimeUp(FetchId id) {
   Parked* const fetch = parked_.at(id).get();
-  fetch->timer = TimerId::kNone;
   fetch->is_overdue = true;
   EvaluateWoken(id, fetch);
   if (IsReady(*fetch)) Answer(id);
@@ -208,11 +197,9 @@ std::unique_ptr<FetchPurgatory::Parked> FetchPurgatory::Take(FetchId id) {
   if (it == parked_.end()) return nullptr;
   std::unique_ptr<Parked> fetch = std::move(it->second);
   parked_.erase(it);
-  loop_->Cancel(fetch->timer);
-  loop_->Cancel(fetch->verification_timer);
   for (size_t i = 0; i < fetch->partitions.size(); ++i) {
-    if (fetch->partitions[i] != nullptr)
-      fetch->partitions[i]->reads().watches().Remove({id, static_cast<uint32_t>(i)});
+    if (Partition* const partition = fetch->partitions[i].get())
+      partition->reads().watches().Remove({id, static_cast<uint32_t>(i)});
   }
   const auto follower = by_follower_.find(fetch->spec.replica);
   if (follower != by_follower_.end() && follower->second == id) by_follower_.erase(follower);

@@ -20,22 +20,19 @@
 #include <vector>
 
 #include "base/guard.h"
-#include "base/timer_id.h"
 #include "broker/replica/partition/partition.h"
 #include "broker/replica/replica_requests.h"
+#include "broker/replica/timer.h"
 
 namespace quorate {
-
-class EventLoop;
 
 class FetchPurgatory {
  public:
   // The partition, or null with the error's fields set in `*error`.
-  using Resolver = std::function<std::shared_ptr<Partition>(const TopicPartition& partition,
-                                                            FetchPartitionResult* error)>;
+  using Resolver =
+      std::function<Partition*(const TopicPartition& partition, FetchPartitionResult* error)>;
 
   FetchPurgatory(EventLoop* loop, Resolver resolver);
-  ~FetchPurgatory();
 
   // See ReplicaManager::Fetch. If a follower fetches while an older fetch of it is parked, the
   // older one is answered at once: a follower does this only to add partitions, and answers come in
@@ -55,19 +52,21 @@ class FetchPurgatory {
 
  private:
   struct Parked {
+    explicit Parked(EventLoop* loop) : timer(loop), verification_timer(loop) {}
+
     FetchSpec spec;
     FetchDone done;
-    std::vector<std::shared_ptr<Partition>> partitions;  // null: an error
+    std::vector<PartitionRef> partitions;  // null: an error
     FetchResult result;
     int64_t bytes = 0;          // of records in result
     int64_t loading_bytes = 0;  // at most, of the entries that wait for the disk
     bool answer_now = false;
     bool is_overdue = false;      // its time is up
     std::vector<uint32_t> woken;  // indexes to read again
-    TimerId timer = TimerId::kNone;
+    Timer timer;
     int32_t verifying = 0;  // partitions
     bool may_await_verification = true;
-    TimerId verification_timer = TimerId::kNone;
+    Timer verification_timer;
   };
 
   // Reads entry `index` again.

@@ -81,12 +81,14 @@ const FileSlice* QuarantinedReads::Find(Offset offset, int64_t max_bytes) {
   for (const auto& directory : logs_->directories()) {
     if (directory->has_failed() || logs_->directories().IsStalled(directory->path())) continue;
     ++searching_;
-    directory->read_pool()->RunThen(
-        loop_,
+    directory->Submit(
+        DiskJob::kRead,
         [files = logs_->file_system(), path = directory->path(), name = name_, offset, max_bytes] {
           return SearchDirectory(files, path, name, offset, max_bytes);
         },
-        guard_.Wrap([this](Batches found) { OnSearched(std::move(found)); }));
+        guard_.Wrap([this](const absl::StatusOr<Batches>& found) {
+          OnSearched(found.value_or(Batches()));
+        }));
   }
   if (searching_ > 0) return nullptr;
   wanted_ = kNoOffset;

@@ -15,13 +15,13 @@ constexpr Micros kFailureLifetime = std::chrono::seconds(1);
 
 }  // namespace
 
-VerifiedReads::VerifiedReads(std::shared_ptr<PartitionEnv> env, const LogSeat& seat,
-                             ReplicaDamage& damage, std::function<void()> on_verified)
-    : env_(std::move(env)), seat_(seat), damage_(damage), on_verified_(std::move(on_verified)) {}
+VerifiedReads::VerifiedReads(PartitionEnv* env, const LogHandle& handle, ReplicaDamage& damage,
+                             std::function<void()> on_verified)
+    : env_(env), handle_(handle), damage_(damage), on_verified_(std::move(on_verified)) {}
 
 absl::StatusOr<std::optional<LogReadResult>> VerifiedReads::Read(const Request& request) {
-  QCHECK(seat_.log() != nullptr);
-  const Log& log = *seat_.log();
+  QCHECK(handle_.log() != nullptr);
+  const Log& log = *handle_.log();
   if (MUTANT("send-unverified"))
     return log.Read(request.from, request.upper, request.max_bytes, request.at_least_one);
   const MonoTime now = env_->loop->Now();
@@ -51,7 +51,7 @@ absl::StatusOr<std::optional<LogReadResult>> VerifiedReads::Read(const Request& 
 const BadBatch* VerifiedReads::KnownFailureOf(const VerifyJob& job) const {
   const bool is_known = failure_ != nullptr && failure_->batch.blocks == job.first_offset() &&
                         env_->loop->Now() < failure_->until &&
-                        seat_.log()->Holds(failure_->batch.place);
+                        handle_.log()->Holds(failure_->batch.place);
   return is_known ? &failure_->batch : nullptr;
 }
 
@@ -62,7 +62,7 @@ void VerifiedReads::AfterJob(Task task) {
 
 bool VerifiedReads::MayTrust(Offset offset) const {
   const bool is_verifying = is_running_ && span_.first <= offset && offset < span_.second;
-  return is_verifying || IsTrusted(seat_.log()->state(), offset, env_->loop->Now());
+  return is_verifying || IsTrusted(handle_.log()->state(), offset, env_->loop->Now());
 }
 
 void VerifiedReads::OnRepaired() {
@@ -72,24 +72,23 @@ void VerifiedReads::OnRepaired() {
 void VerifiedReads::Start(VerifyJob job, bool reports) {
   is_running_ = true;
   span_ = job.span();
-  seat_.directory()->read_pool()->RunThen(
-      env_->loop,
+  handle_.directory()->Submit(
+      DiskJob::kRead,
       [job = std::move(job)]() mutable {
         job.Run();
         return std::move(job);
       },
-      guard_.Wrap([this, reports](const VerifyJob& done) {
-        if (env_->alive) OnVerified(done, reports);
-      }));
+      guard_.Wrap(
+          [this, reports](const absl::StatusOr<VerifyJob>& done) { OnVerified(done, reports); }));
 }
 
-void VerifiedReads::OnVerified(const VerifyJob& job, bool reports) {
+void VerifiedReads::OnVerified(const absl::StatusOr<VerifyJob>& job, bool reports) {
   QCHECK(is_running_);
   is_running_ = false;
   const MonoTime now = env_->loop->Now();
-  const Log* const log = seat_.log();
+  const Log* const log = handle_.log();
   if (std::optional<BadBatch> bad =
-          log != nullptr ? job.Complete(log->state(), now) : std::nullopt) {
+          job.ok() && log != nullptr ? job->Complete(log->state(), now) : std::nullopt) {
     failure_ = std::make_unique<Failure>(Failure{*std::move(bad), now + kFailureLifetime});
     if (reports) damage_.Repair(failure_->batch);
   }

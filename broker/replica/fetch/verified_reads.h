@@ -19,7 +19,7 @@
 #include "base/ids.h"
 #include "base/task.h"
 #include "broker/replica/maintenance/replica_damage.h"
-#include "broker/replica/partition/log_seat.h"
+#include "broker/replica/partition/log_handle.h"
 #include "broker/replica/partition/partition_env.h"
 #include "storage/verify_job.h"
 
@@ -38,8 +38,8 @@ class VerifiedReads {
     bool is_for_repair = false;  // of another replica
   };
 
-  // `seat` and `damage` outlive this. `on_verified` runs when a read may get more than before.
-  VerifiedReads(std::shared_ptr<PartitionEnv> env, const LogSeat& seat, ReplicaDamage& damage,
+  // `handle` and `damage` outlive this. `on_verified` runs when a read may get more than before.
+  VerifiedReads(PartitionEnv* env, const LogHandle& handle, ReplicaDamage& damage,
                 std::function<void()> on_verified);
 
   // Returns the trusted batches; nullopt if the first one is not verified yet. REQUIRES: a log.
@@ -63,10 +63,10 @@ class VerifiedReads {
   // The recent failure that `job` would meet again; null if there is none.
   const BadBatch* KnownFailureOf(const VerifyJob& job) const;
   void Start(VerifyJob job, bool reports);
-  void OnVerified(const VerifyJob& job, bool reports);
+  void OnVerified(const absl::StatusOr<VerifyJob>& job, bool reports);
 
-  const std::shared_ptr<PartitionEnv> env_;
-  const LogSeat& seat_;
+  PartitionEnv* const env_;
+  const LogHandle& handle_;
   ReplicaDamage& damage_;
   const std::function<void()> on_verified_;
   bool is_running_ = false;

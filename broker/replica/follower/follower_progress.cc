@@ -15,8 +15,8 @@ void FollowerProgress::Begin(NodeId leader) {
 std::optional<FetchPartition> FollowerProgress::NextFetch(const replica::Following& role,
                                                           Offset high_watermark) const {
   if (role.leader == kNoNode) return std::nullopt;
-  QCHECK(seat_.log() != nullptr);
-  const Log& log = *seat_.log();
+  QCHECK(handle_.log() != nullptr);
+  const Log& log = *handle_.log();
   FetchPartition fetch;
   fetch.partition = partition_;
   fetch.current_leader_epoch = role.leader_epoch;
@@ -27,7 +27,7 @@ std::optional<FetchPartition> FollowerProgress::NextFetch(const replica::Followi
     if (!is_poll_due_ || shortage_.is_leaving()) return std::nullopt;
     if (compared_epoch_ == role.leader_epoch) {
       MakePoll(&fetch);
-    } else if (seat_.lacks_space()) {
+    } else if (handle_.lacks_space()) {
       return std::nullopt;
     }
     if (fetch.fetch_offset < log.log_start_offset()) return std::nullopt;
@@ -40,10 +40,10 @@ std::optional<FetchPartition> FollowerProgress::NextFetch(const replica::Followi
 
 void FollowerProgress::MakePoll(FetchPartition* fetch) const {
   QCHECK(shortage_.lasts());
-  fetch->fetch_offset = seat_.held_end();
+  fetch->fetch_offset = handle_.held_end();
   if (!shortage_.in_isr()) fetch->fetch_offset = fetch->fetch_offset - 1;
   fetch->last_fetched_epoch =
-      seat_.log()->EpochAt(fetch->fetch_offset - 1).value_or(kNoLeaderEpoch);
+      handle_.log()->EpochAt(fetch->fetch_offset - 1).value_or(kNoLeaderEpoch);
 }
 
 void FollowerProgress::OnCompared(LeaderEpoch epoch, bool has_records) {
@@ -54,7 +54,7 @@ void FollowerProgress::OnCompared(LeaderEpoch epoch, bool has_records) {
 
 bool FollowerProgress::HasBegunSincePurges(LeaderEpoch epoch, Offset compacted_to,
                                            Offset purged_to) {
-  if (seat_.log()->empty()) {
+  if (handle_.log()->empty()) {
     copied_epoch_ = epoch;
     copied_after_ = compacted_to;
   }

@@ -12,7 +12,7 @@
 
 #include "base/ids.h"
 #include "broker/replica/maintenance/space_shortage.h"
-#include "broker/replica/partition/log_seat.h"
+#include "broker/replica/partition/log_handle.h"
 #include "broker/replica/replica_requests.h"
 
 namespace quorate {
@@ -20,9 +20,9 @@ namespace quorate {
 class FollowerProgress {
  public:
   // All arguments outlive this object.
-  FollowerProgress(const TopicPartition& partition, const LogSeat& seat,
+  FollowerProgress(const TopicPartition& partition, const LogHandle& handle,
                    const SpaceShortage& shortage)
-      : partition_(partition), seat_(seat), shortage_(shortage) {}
+      : partition_(partition), handle_(handle), shortage_(shortage) {}
 
   // The replica follows `leader` from now on; it may have followed the same one before.
   void Begin(NodeId leader);
@@ -67,7 +67,7 @@ class FollowerProgress {
   void MakePoll(FetchPartition* fetch) const;
 
   const TopicPartition partition_;
-  const LogSeat& seat_;
+  const LogHandle& handle_;
   const SpaceShortage& shortage_;
   LeaderEpoch compared_epoch_ = kNoLeaderEpoch;  // its leader has all records of this log
   bool is_poll_due_ = false;

@@ -6,7 +6,7 @@
 #include <optional>
 #include <utility>
 
-#include "broker/replica/testing/seat_world.h"
+#include "broker/replica/testing/handle_world.h"
 
 namespace quorate {
 namespace {
@@ -19,7 +19,7 @@ struct NoController final : IsrUpdater {
 };
 
 // Broker 1 follows broker 2, and is in sync unless a test says otherwise.
-struct FollowerProgressTest : ::testing::Test, testing::SeatWorld, SpaceShortage::Owner {
+struct FollowerProgressTest : ::testing::Test, testing::HandleWorld, SpaceShortage::Owner {
   FollowerProgressTest() {
     env->isr_updater = &controller;
     image.leader = NodeId(2);
@@ -27,7 +27,7 @@ struct FollowerProgressTest : ::testing::Test, testing::SeatWorld, SpaceShortage
     image.replicas = image.isr = {NodeId(1), NodeId(2)};
     following.Begin(NodeId(2));
   }
-  const PartitionState& state() const override { return image; }
+  const PartitionState& metadata() const override { return image; }
   bool MayLeaveIsr() const override { return false; }
   bool FindsSpace() override { return false; }
   void OnSpaceChecked() override {}
@@ -39,7 +39,7 @@ struct FollowerProgressTest : ::testing::Test, testing::SeatWorld, SpaceShortage
   NoController controller;
   PartitionState image;
   SpaceShortage shortage{env, id, this};
-  FollowerProgress following{id, seat, shortage};
+  FollowerProgress following{id, handle, shortage};
 };
 
 TEST_F(FollowerProgressTest, AFetchGoesOnWhereTheLogEndsAndNamesItsLastEpoch) {

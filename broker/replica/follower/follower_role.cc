@@ -40,11 +40,11 @@ DiskWork<ResponseWritten> WriteResponse(LogState& log, const LeaderResponse& res
 
 }  // namespace
 
-FollowerRole::FollowerRole(PartitionEnv* env, Partition& partition, LogSeat& seat)
+FollowerRole::FollowerRole(PartitionEnv* env, Partition& partition, LogHandle& handle)
     : env_(env),
       partition_(partition),
-      seat_(seat),
-      progress_(partition.id(), seat, partition.maintenance().shortage()) {}
+      handle_(handle),
+      progress_(partition.id(), handle, partition.maintenance().shortage()) {}
 
 std::optional<FetchPartition> FollowerRole::NextFetch() const {
   if (!partition_.Is<replica::Following>() || !log()->failure().ok()) return std::nullopt;
@@ -53,9 +53,9 @@ std::optional<FetchPartition> FollowerRole::NextFetch() const {
 }
 
 Throttle* FollowerRole::FetchThrottle() const {
-  if (progress_.is_caught_up() || Contains(partition_.state().isr, env_->broker)) return nullptr;
-  if (partition_.state().move.bytes_per_second > 0 &&
-      Contains(partition_.state().move.adding, env_->broker)) {
+  if (progress_.is_caught_up() || Contains(partition_.metadata().isr, env_->broker)) return nullptr;
+  if (partition_.metadata().move.bytes_per_second > 0 &&
+      Contains(partition_.metadata().move.adding, env_->broker)) {
     return &env_->throttles->moves;
   }
   const bool is_named = partition_.config().throttled_as_follower.Has(partition_.id().partition);
@@ -64,28 +64,39 @@ Throttle* FollowerRole::FetchThrottle() const {
 
 bool FollowerRole::FlushForFetch(Task done) {
   if (!partition_.Is<replica::Following>() || !log()->failure().ok()) return false;
-  if (seat_.is_writing()) {
+  if (handle_.is_writing()) {
     if (MUTANT("truncate-during-write")) return false;
-    seat_.WhenWritten(std::move(done));
+    handle_.Run(LogHandle::Access::kWrite, [done = std::move(done)](Log*) mutable { done(); });
     return true;
   }
-  if (seat_.lacks_space()) return false;
-  const Offset end = log()->end_offset();
-  if (seat_.held_end() >= end) return false;
-  seat_.WhenFlushed(end, std::move(done));
+  if (!MustFlushForFetch()) return false;
+  ResumeFetch();  // of an entry that the fetcher has dropped
+  after_flush_ = std::move(done);
+  handle_.MakeDurable();
   return true;
+}
+
+bool FollowerRole::MustFlushForFetch() const {
+  // Without space, the fetcher would wait with all of its partitions.
+  return !handle_.lacks_space() && handle_.held_end() < log()->end_offset();
+}
+
+void FollowerRole::MaybeResumeFetch() {
+  if (after_flush_) MustFlushForFetch() ? handle_.MakeDurable() : ResumeFetch();
 }
 
 void FollowerRole::HandleResponse(const FetchPartition& fetch, const LeaderResponse& response,
                                   Done done) {
   env_->loop->AssertOnLoop();
-  if (seat_.is_writing() && !(MUTANT("truncate-during-write") && response.diverging)) {
-    return seat_.WhenWritten([this, fetch, response, done = std::move(done)]() mutable {
-      HandleResponse(fetch, response, std::move(done));
+  if (handle_.is_writing() && !(MUTANT("truncate-during-write") && response.diverging)) {
+    return handle_.Run(LogHandle::Access::kWrite, [this, fetch, response,
+                                                   done = std::move(done)](const Log* log) mutable {
+      log == nullptr ? done(Result::kApplied) : HandleResponse(fetch, response, std::move(done));
     });
   }
   if (const std::optional<Result> result = CheckResponse(fetch, response)) return done(*result);
-  progress_.OnCompared(partition_.state().leader_epoch, /*has_records=*/!response.records.empty());
+  progress_.OnCompared(partition_.metadata().leader_epoch,
+                       /*has_records=*/!response.records.empty());
   if (!response.records.empty()) return AppendRecords(response, std::move(done));
   FollowOffsets(response);
   done(Result::kApplied);
@@ -95,7 +106,7 @@ std::optional<FollowerRole::Result> FollowerRole::CheckResponse(const FetchParti
                                                                 const LeaderResponse& response) {
   if (!partition_.Is<replica::Following>()) return Result::kApplied;
   // The response to a fetch of another epoch, or of another offset, says nothing about this log.
-  if (fetch.current_leader_epoch != partition_.state().leader_epoch &&
+  if (fetch.current_leader_epoch != partition_.metadata().leader_epoch &&
       !MUTANT("accept-stale-fetch-answer")) {
     return Result::kApplied;
   }
@@ -111,8 +122,8 @@ std::optional<FollowerRole::Result> FollowerRole::CheckResponse(const FetchParti
     if (kafka::ErrorFor(response.status) == KafkaError::kOffsetOutOfRange) {
       return HandleOutOfRange(response);
     }
-    VLOG(1) << partition_.log_name().DirectoryName() << ": fetch from " << partition_.state().leader
-            << ": " << response.status;
+    VLOG(1) << partition_.log_name().DirectoryName() << ": fetch from "
+            << partition_.metadata().leader << ": " << response.status;
     return Result::kRetry;
   }
   // The high watermark of a diverging response refers to other records, so it is not taken.
@@ -128,7 +139,7 @@ std::optional<FollowerRole::Result> FollowerRole::CheckResponse(const FetchParti
     return result;
   }
   // The append would begin the log again below its start, where entries of the WAL may lead.
-  if (log()->empty() && seat_.has_used_wal()) {
+  if (log()->empty() && handle_.has_used_wal()) {
     const auto first = RecordBatchView::ParseHeader(response.records.view());
     if (first.ok() && first->base_offset() < log()->end_offset()) {
       return Truncate({.end = log()->end_offset(), .fully = true});
@@ -148,14 +159,14 @@ FollowerRole::Result FollowerRole::HandlePollResponse(const LeaderResponse& resp
 }
 
 void FollowerRole::AppendRecords(const LeaderResponse& response, Done done) {
-  const LeaderEpoch epoch = partition_.state().leader_epoch;
+  const LeaderEpoch epoch = partition_.metadata().leader_epoch;
   const bool begun_since =
       progress_.HasBegunSincePurges(epoch, response.compacted_to, response.purged_to);
   auto kept = std::make_unique<LeaderResponse>(response);
-  DiskWork<ResponseWritten> work =
-      WriteResponse(seat_.log()->state(), *kept, begun_since, epoch, env_->loop->clock().WallNow());
-  seat_.Write(std::move(work), [this, kept = std::move(kept), epoch,
-                                done = std::move(done)](const ResponseWritten& written) mutable {
+  DiskWork<ResponseWritten> work = WriteResponse(handle_.log()->state(), *kept, begun_since, epoch,
+                                                 env_->loop->clock().WallNow());
+  handle_.Write(std::move(work), [this, kept = std::move(kept), epoch,
+                                  done = std::move(done)](const ResponseWritten& written) mutable {
     done(OnAppended(*kept, epoch, written));
   });
 }
@@ -164,7 +175,7 @@ FollowerRole::Result FollowerRole::OnAppended(const LeaderResponse& response, Le
                                               const ResponseWritten& appended) {
   if (partition_.Is<replica::Leaving>()) return Result::kApplied;
   const bool still_follows =
-      partition_.Is<replica::Following>() && partition_.state().leader_epoch == epoch;
+      partition_.Is<replica::Following>() && partition_.metadata().leader_epoch == epoch;
   if (!appended.has_value()) {
     if (!still_follows) return Result::kApplied;
     LOG(WARNING) << partition_.log_name().DirectoryName() << ": ends at " << log()->end_offset()
@@ -175,19 +186,18 @@ FollowerRole::Result FollowerRole::OnAppended(const LeaderResponse& response, Le
   if (!appended->ok()) {
     // It asks again many times a second, and for each partition on a full disk.
     LOG_EVERY_T(WARNING, 10) << partition_.log_name().DirectoryName() << ": batches from "
-                             << partition_.state().leader
+                             << partition_.metadata().leader
                              << " not appended: " << appended->status();
     if (absl::IsResourceExhausted(appended->status()))
       partition_.maintenance().shortage().Begin(appended->status());
-    partition_.CheckLog();
     if (!log()->failure().ok()) partition_.lifecycle().GoOffline(log()->failure());
     return Result::kRetry;
   }
   log()->TrustAppended(env_->loop->Now());
-  if ((*appended)->rolled) seat_.Flush();
-  if (seat_.MustFlush(log()->end_offset())) seat_.MakeDurable();
-  seat_.FlushInTime();
-  env_->logs->checkpoints().MarkDirty(partition_.shared_from_this());
+  if ((*appended)->rolled) handle_.Flush();
+  if (handle_.MustFlush(log()->end_offset())) handle_.MakeDurable();
+  handle_.FlushInTime();
+  partition_.MarkDirty();
   if (still_follows) FollowOffsets(response);
   return Result::kApplied;
 }
@@ -207,9 +217,9 @@ void FollowerRole::FollowOffsets(const LeaderResponse& response) {
 
 void FollowerRole::FollowLogStart(Offset leaders) {
   const auto raised =
-      LogRetention::RaiseStart(seat_.log()->state(), std::min(leaders, log()->end_offset()));
+      LogRetention::RaiseStart(handle_.log()->state(), std::min(leaders, log()->end_offset()));
   if (!raised.ok() || !*raised) return;
-  env_->logs->checkpoints().MarkDirty(partition_.shared_from_this());
+  partition_.MarkDirty();
   // What a leader has deleted, it had committed.
   if (partition_.high_watermark() < log()->log_start_offset())
     partition_.SetHighWatermark(log()->log_start_offset());
@@ -217,7 +227,7 @@ void FollowerRole::FollowLogStart(Offset leaders) {
 }
 
 bool FollowerRole::QuarantineIfIncomparable(Offset leaders_start) {
-  if (!MayBeLost(*log(), std::min(leaders_start, log()->end_offset()) - 1, partition_.state()))
+  if (!MayBeLost(*log(), std::min(leaders_start, log()->end_offset()) - 1, partition_.metadata()))
     return false;
   partition_.lifecycle().QuarantineLog(
       absl::AbortedError("the leader may never have had records below its log start"));
@@ -228,8 +238,8 @@ FollowerRole::Result FollowerRole::HandleDivergence(const EpochEndOffset& leader
   if (leaders.end_offset < Offset(0)) {
     // No leader means this, and believing it would cost all records.
     LOG(WARNING) << partition_.log_name().DirectoryName() << ": leader "
-                 << partition_.state().leader << " says that epoch " << leaders.epoch << " ends at "
-                 << leaders.end_offset << "; nothing is cut";
+                 << partition_.metadata().leader << " says that epoch " << leaders.epoch
+                 << " ends at " << leaders.end_offset << "; nothing is cut";
     return Result::kRetry;
   }
   const TruncationStep step =
@@ -238,14 +248,14 @@ FollowerRole::Result FollowerRole::HandleDivergence(const EpochEndOffset& leader
   FAILPOINT("broker.before_truncation");
   if (step.truncate_to < log()->end_offset()) {
     LOG(INFO) << partition_.log_name().DirectoryName() << ": diverges from leader "
-              << partition_.state().leader << ", whose epoch " << leaders.epoch << " ends at "
+              << partition_.metadata().leader << ", whose epoch " << leaders.epoch << " ends at "
               << leaders.end_offset << "; cut from " << log()->end_offset() << " to "
               << step.truncate_to;
     return Truncate({.end = step.truncate_to});
   }
   // Only epochs without records are removed, which touches no file.
   const uint64_t version = log()->epochs().version();
-  const absl::Status status = seat_.log()->TruncateTo(step.truncate_to);
+  const absl::Status status = handle_.log()->TruncateTo(step.truncate_to);
   return status.ok() && log()->epochs().version() != version ? Result::kApplied : Result::kRetry;
 }
 

@@ -14,6 +14,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <utility>
 
 #include "broker/replica/follower/follower_progress.h"
 
@@ -46,11 +47,17 @@ class FollowerRole {
   using Done = absl::AnyInvocable<void(Result)>;
 
   // `partition` owns this object, and keeps the other arguments alive.
-  FollowerRole(PartitionEnv* env, Partition& partition, LogSeat& seat);
+  FollowerRole(PartitionEnv* env, Partition& partition, LogHandle& handle);
 
   // True if a write or a flush has to end before NextFetch may be called; `done` runs then. A fetch
   // acknowledges all records below its offset, so they must be stored by the durability level.
   bool FlushForFetch(Task done);
+  // More records are durable, or no more can become so.
+  void MaybeResumeFetch();
+  // Ends the wait of FlushForFetch for a flush.
+  void ResumeFetch() {
+    if (after_flush_) std::exchange(after_flush_, nullptr)();
+  }
   // nullopt if the replica may not fetch now.
   std::optional<FetchPartition> NextFetch() const;
   // The throttle that the next fetch has to pass; null: none.
@@ -62,7 +69,8 @@ class FollowerRole {
   FollowerProgress& progress() { return progress_; }
 
  private:
-  const Log* log() const { return seat_.log(); }
+  const Log* log() const { return handle_.log(); }
+  bool MustFlushForFetch() const;
   // Returns nullopt if the response continues the log, and its records and offsets are to be taken.
   std::optional<Result> CheckResponse(const FetchPartition& fetch, const LeaderResponse& response);
   // Handles the response to a poll of the leader's log start offset (FollowerProgress::AllowPoll).
@@ -83,8 +91,9 @@ class FollowerRole {
 
   PartitionEnv* const env_;
   Partition& partition_;
-  LogSeat& seat_;
+  LogHandle& handle_;
   FollowerProgress progress_;
+  Task after_flush_;  // of FlushForFetch
 };
 
 }  // namespace quorate

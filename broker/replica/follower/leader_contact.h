@@ -11,7 +11,7 @@
 
 #include "base/clock.h"
 #include "base/event_loop.h"
-#include "base/timer_id.h"
+#include "broker/replica/timer.h"
 
 namespace quorate {
 
@@ -19,12 +19,9 @@ namespace quorate {
 class LeaderContact {
  public:
   LeaderContact(EventLoop* loop, Micros silence_max, std::function<void()> on_lost)
-      : loop_(loop), silence_max_(silence_max), on_lost_(std::move(on_lost)) {}
-  ~LeaderContact() { loop_->Cancel(timer_); }
-  LeaderContact(const LeaderContact&) = delete;
-  LeaderContact& operator=(const LeaderContact&) = delete;
+      : loop_(loop), silence_max_(silence_max), on_lost_(std::move(on_lost)), timer_(loop) {}
 
-  bool holds() const { return timer_ != TimerId::kNone; }
+  bool holds() const { return timer_.is_set(); }
 
   void OnResponse() {
     holds_until_ = loop_->Now() + silence_max_;
@@ -32,24 +29,20 @@ class LeaderContact {
   }
   void Lose() {
     if (!holds()) return;
-    loop_->Cancel(std::exchange(timer_, TimerId::kNone));
+    timer_.Cancel();
     on_lost_();
   }
 
  private:
   void Arm() {
-    timer_ = loop_->RunAt(holds_until_, [this] {
-      timer_ = TimerId::kNone;
-      if (loop_->Now() < holds_until_) return Arm();
-      on_lost_();
-    });
+    timer_.RunAt(holds_until_, [this] { loop_->Now() < holds_until_ ? Arm() : on_lost_(); });
   }
 
   EventLoop* const loop_;
   const Micros silence_max_;
   const std::function<void()> on_lost_;
   MonoTime holds_until_;
-  TimerId timer_ = TimerId::kNone;  // set exactly while the contact holds
+  Timer timer_;  // set exactly while the contact holds
 };
 
 }  // namespace quorate

@@ -14,7 +14,7 @@ LeaderFetchers::LeaderFetchers(FetcherEnv env)
 void LeaderFetchers::OnFollowingChanged(Partition* partition) {
   env_.shared->loop->AssertOnLoop();
   if (is_stopped_) return;
-  const NodeId leader = partition->state().leader;
+  const NodeId leader = partition->metadata().leader;
   const bool follows = partition->Is<replica::Following>() && leader != kNoNode;
   const auto known = followed_.find(partition->id());
   if (known != followed_.end() && (!follows || known->second != leader)) {
@@ -34,7 +34,7 @@ void LeaderFetchers::OnFollowingChanged(Partition* partition) {
     fetcher = std::make_unique<ReplicaFetcher>(&env_, leader);
     fetcher->SetEndpoint(env_.shared->endpoint_of(leader));
   }
-  fetcher->Add(partition->shared_from_this());
+  fetcher->Add(partition);
 }
 
 void LeaderFetchers::OnBrokerChanged(NodeId broker) {

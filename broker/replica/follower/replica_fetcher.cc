@@ -38,22 +38,16 @@ ReplicaFetcher::ReplicaFetcher(const FetcherEnv* env, NodeId leader)
         for (const auto& [id, entry] : entries_) entry.partition->reads().watches().WakeAll();
       }) {}
 
-ReplicaFetcher::~ReplicaFetcher() {
-  for (const TimerId timer : {connect_timer_, retry_timer_, flush_timer_})
-    env_->shared->loop->Cancel(timer);
-}
-
 void ReplicaFetcher::SetEndpoint(const std::optional<Endpoint>& endpoint) {
   if (endpoint == endpoint_) return;
   endpoint_ = endpoint;
   connect_failures_ = 0;
-  env_->shared->loop->Cancel(connect_timer_);
-  connect_timer_ = TimerId::kNone;
+  connect_timer_.Cancel();
   Disconnect();
   ScheduleSend();
 }
 
-void ReplicaFetcher::Add(const std::shared_ptr<Partition>& partition) {
+void ReplicaFetcher::Add(Partition* partition) {
   env_->shared->loop->AssertOnLoop();
   Entry& entry = entries_[partition->id()];
   entry.partition = partition;
@@ -66,7 +60,7 @@ void ReplicaFetcher::Add(const std::shared_ptr<Partition>& partition) {
 void ReplicaFetcher::Remove(const TopicPartition& partition) {
   const auto entry = entries_.find(partition);
   if (entry == entries_.end()) return;
-  if (MUTANT("accept-answer-after-leaving")) left_[partition] = entry->second.partition;
+  if (MUTANT("accept-answer-after-leaving")) left_[partition] = entry->second.partition->ref();
   entries_.erase(entry);
   touched_.insert(partition);
   flushing_.erase(partition);
@@ -120,12 +114,10 @@ bool ReplicaFetcher::WaitForFlushes() {
     }));
     if (it->second.flushing && sent_.count(id) != 0) flushing_.insert(id);
   }
-  if (flushing_.empty() && flush_timer_ != TimerId::kNone) {
-    env_->shared->loop->Cancel(std::exchange(flush_timer_, TimerId::kNone));
-  } else if (!flushing_.empty() && flush_timer_ == TimerId::kNone &&
-             env_->flush_patience > Micros(0)) {
-    flush_timer_ = env_->shared->loop->RunAfter(env_->flush_patience, [this] {
-      flush_timer_ = TimerId::kNone;
+  if (flushing_.empty()) {
+    flush_timer_.Cancel();
+  } else if (!flush_timer_.is_set() && env_->flush_patience > Micros(0)) {
+    flush_timer_.RunAfter(env_->flush_patience, [this] {
       flushing_.clear();  // they leave the session until they are done
       MaybeSend();
     });
@@ -224,8 +216,7 @@ void ReplicaFetcher::Send(InFlight request) {
 }
 
 void ReplicaFetcher::Connect() {
-  if (connecting_ || connect_timer_ != TimerId::kNone || !endpoint_.has_value() ||
-      entries_.empty()) {
+  if (connecting_ || connect_timer_.is_set() || !endpoint_.has_value() || entries_.empty()) {
     return;
   }
   connecting_ = true;
@@ -276,11 +267,8 @@ void ReplicaFetcher::OnDisconnected(const absl::Status& why) {
 }
 
 void ReplicaFetcher::RetryConnectLater() {
-  if (connect_timer_ != TimerId::kNone) return;
-  connect_timer_ = env_->shared->loop->RunAfter(PauseAfter(++connect_failures_), [this] {
-    connect_timer_ = TimerId::kNone;
-    MaybeSend();
-  });
+  if (connect_timer_.is_set()) return;
+  connect_timer_.RunAfter(PauseAfter(++connect_failures_), [this] { MaybeSend(); });
 }
 
 void ReplicaFetcher::ResetSession() {
@@ -346,7 +334,7 @@ void ReplicaFetcher::HandleAnswer(const TopicPartition& id, const LeaderResponse
   const auto asked = answered_.find(id);
   auto entry = entries_.find(id);
   if (entry == entries_.end() && left_.contains(id)) {  // scenario A11
-    const auto partition = left_.at(id).lock();
+    Partition* const partition = left_.at(id).get();
     const auto now = partition == nullptr ? std::nullopt : partition->follower().NextFetch();
     if (now.has_value())
       partition->follower().HandleResponse(*now, answer, [](FollowerRole::Result) {});
@@ -358,7 +346,7 @@ void ReplicaFetcher::HandleAnswer(const TopicPartition& id, const LeaderResponse
     const auto bytes = static_cast<int64_t>(answer.records.size());
     std::exchange(entry->second.paid_to, nullptr)->Pay(bytes - entry->second.paid_bytes);
   }
-  const auto partition = entry->second.partition;
+  Partition* const partition = entry->second.partition;
   touched_.insert(id);
   if (BUGGIFY("fetcher.drop_answer", 0.005)) return Delay(id, &entry->second);
   partition->follower().HandleResponse(
@@ -394,15 +382,9 @@ Micros ReplicaFetcher::PauseAfter(int64_t failures) {
 }
 
 void ReplicaFetcher::ArmRetryTimer(MonoTime at) {
-  if (retry_timer_ != TimerId::kNone) {
-    if (retry_due_ <= at) return;
-    env_->shared->loop->Cancel(retry_timer_);
-  }
+  if (retry_timer_.is_set() && retry_due_ <= at) return;
   retry_due_ = at;
-  retry_timer_ = env_->shared->loop->RunAt(at, [this] {
-    retry_timer_ = TimerId::kNone;
-    MaybeSend();
-  });
+  retry_timer_.RunAt(at, [this] { MaybeSend(); });
 }
 
 }  // namespace quorate

@@ -30,11 +30,11 @@
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/network.h"
-#include "base/timer_id.h"
 #include "broker/replica/follower/leader_contact.h"
 #include "broker/replica/follower/lost_leaders.h"
 #include "broker/replica/partition/partition.h"
 #include "broker/replica/replica_requests.h"
+#include "broker/replica/timer.h"
 #include "client/kafka_client_connection.h"
 #include "metadata/metadata_delta.h"
 
@@ -57,22 +57,21 @@ class ReplicaFetcher {
  public:
   // `env` outlives the fetcher.
   ReplicaFetcher(const FetcherEnv* env, NodeId leader);
-  ~ReplicaFetcher();
   ReplicaFetcher(const ReplicaFetcher&) = delete;
   ReplicaFetcher& operator=(const ReplicaFetcher&) = delete;
 
   // Sets the leader's address; nullopt: unknown, wait. A new address means a new connection.
   void SetEndpoint(const std::optional<Endpoint>& endpoint);
 
-  // Begins to fetch the partition, or updates its state.
-  void Add(const std::shared_ptr<Partition>& partition);
+  // Begins to fetch the partition, or updates its state. Remove precedes its destruction.
+  void Add(Partition* partition);
   void Remove(const TopicPartition& partition);
   bool empty() const { return entries_.empty(); }
   bool has_contact() const { return contact_.holds(); }
 
  private:
   struct Entry {
-    std::shared_ptr<Partition> partition;
+    Partition* partition = nullptr;
     int64_t failures = 0;  // in a row
     MonoTime retry_at;     // not fetched before
     bool flushing = false;
@@ -121,7 +120,7 @@ class ReplicaFetcher {
   std::unique_ptr<KafkaClientConnection> connection_;
   bool connecting_ = false;
   uint64_t connect_generation_ = 0;
-  TimerId connect_timer_ = TimerId::kNone;
+  Timer connect_timer_{env_->shared->loop};
   int64_t connect_failures_ = 0;  // in a row
   LeaderContact contact_;
 
@@ -134,11 +133,11 @@ class ReplicaFetcher {
   Requests sent_;              // the session as sent
   Requests answered_;          // the session as of the last answer
   // Partitions that left, only for the mutant accept-answer-after-leaving.
-  std::map<TopicPartition, std::weak_ptr<Partition>> left_;
+  std::map<TopicPartition, PartitionRef> left_;
   std::deque<InFlight> in_flight_;
   bool send_posted_ = false;
-  TimerId retry_timer_ = TimerId::kNone;
-  TimerId flush_timer_ = TimerId::kNone;
+  Timer retry_timer_{env_->shared->loop};
+  Timer flush_timer_{env_->shared->loop};
   MonoTime retry_due_;
   Guard guard_;
 };

@@ -22,8 +22,6 @@ Micros FromSeconds(double seconds) {
 
 }  // namespace
 
-Throttle::~Throttle() { loop_->Cancel(timer_); }
-
 void Throttle::SetRate(int64_t rate) {
   rate = std::max<int64_t>(rate, 1);
   if (rate == rate_) return;
@@ -50,15 +48,12 @@ void Throttle::Pay(int64_t bytes) {
 
 void Throttle::WhenFree(Task task) {
   waiting_.push_back(std::move(task));
-  if (timer_ == TimerId::kNone) Arm();
+  if (!timer_.is_set()) Arm();
 }
 
 void Throttle::Arm() {
-  // The first rate is set before the loop's thread takes over, and must not touch the loop.
-  if (timer_ != TimerId::kNone) loop_->Cancel(std::exchange(timer_, TimerId::kNone));
-  if (waiting_.empty()) return;
-  timer_ = loop_->RunAt(std::max(free_at_, loop_->Now()), [this] {
-    timer_ = TimerId::kNone;
+  if (waiting_.empty()) return timer_.Cancel();
+  timer_.RunAt(std::max(free_at_, loop_->Now()), [this] {
     for (size_t left = waiting_.size(); left > 0 && is_free(); --left) {
       Task next = std::move(waiting_.front());
       waiting_.pop_front();

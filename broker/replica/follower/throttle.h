@@ -11,20 +11,15 @@
 
 #include "base/clock.h"
 #include "base/task.h"
-#include "base/timer_id.h"
+#include "broker/replica/timer.h"
 
 namespace quorate {
-
-class EventLoop;
 
 class Throttle {
  public:
   static constexpr int64_t kNoLimit = INT64_MAX;
 
-  explicit Throttle(EventLoop* loop) : loop_(loop) {}
-  ~Throttle();
-  Throttle(const Throttle&) = delete;
-  Throttle& operator=(const Throttle&) = delete;
+  explicit Throttle(EventLoop* loop) : loop_(loop), timer_(loop) {}
 
   // Bytes a second; 0 counts as 1. What is still owed is paid at the new rate.
   void SetRate(int64_t rate);
@@ -46,7 +41,7 @@ class Throttle {
   int64_t rate_ = kNoLimit;
   MonoTime free_at_;
   std::deque<Task> waiting_;
-  TimerId timer_ = TimerId::kNone;
+  Timer timer_;
 };
 
 }  // namespace quorate

@@ -86,19 +86,10 @@ void AckWaiters::RefuseAll(const absl::Status& why) {
   for (auto& [needed, waiter] : std::exchange(by_flushed_end_, {})) waiter.done(refusal_(why));
 }
 
-void AckWaiters::CancelTimer() {
-  loop_->Cancel(timer_);
-  timer_ = TimerId::kNone;
-}
-
 void AckWaiters::ArmTimer(MonoTime due) {
-  if (timer_ != TimerId::kNone && timer_due_ <= due) return;
-  loop_->Cancel(timer_);
+  if (timer_.is_set() && timer_due_ <= due) return;
   timer_due_ = due;
-  timer_ = loop_->RunAt(due, [this] {
-    timer_ = TimerId::kNone;
-    OnTimer();
-  });
+  timer_.RunAt(due, [this] { OnTimer(); });
 }
 
 void AckWaiters::OnTimer() {

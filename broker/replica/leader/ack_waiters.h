@@ -15,18 +15,16 @@
 #include "absl/status/status.h"
 #include "base/clock.h"
 #include "base/ids.h"
-#include "base/timer_id.h"
 #include "broker/replica/replica_requests.h"
+#include "broker/replica/timer.h"
 
 namespace quorate {
-
-class EventLoop;
 
 class AckWaiters {
  public:
   // `refusal` turns the reason of a failure into the outcome of an append.
   AckWaiters(EventLoop* loop, std::function<AppendOutcome(absl::Status)> refusal)
-      : loop_(loop), refusal_(std::move(refusal)) {}
+      : loop_(loop), refusal_(std::move(refusal)), timer_(loop) {}
 
   // The append is answered with `outcome` once the high watermark is at `needed`, or refused with
   // REQUEST_TIMED_OUT at `deadline`.
@@ -51,9 +49,6 @@ class AckWaiters {
   void RefuseReplicas(const absl::Status& why);
   void RefuseAll(const absl::Status& why);
 
-  // From now on no append is refused because its time is up.
-  void CancelTimer();
-
  private:
   struct Waiter {
     AppendOutcome outcome;
@@ -70,7 +65,7 @@ class AckWaiters {
   const std::function<AppendOutcome(absl::Status)> refusal_;
   std::multimap<Offset, Waiter> by_high_watermark_;  // by the high watermark they need
   std::multimap<Offset, Waiter> by_flushed_end_;     // by the flushed end they need; no deadline
-  TimerId timer_ = TimerId::kNone;
+  Timer timer_;
   MonoTime timer_due_;
 };
 

@@ -20,11 +20,9 @@ void IsrProposals::BeginEpoch() {
   submitted_.reset();
 }
 
-void IsrProposals::CancelTimers() {
-  for (TimerId* timer : {&lag_timer_, &retry_timer_}) {
-    env_->loop->Cancel(*timer);
-    *timer = TimerId::kNone;
-  }
+void IsrProposals::EndRole() {
+  lag_timer_.Cancel();
+  retry_timer_.Cancel();
 }
 
 void IsrProposals::MaybePropose() {
@@ -37,7 +35,6 @@ void IsrProposals::MaybeProposeWhenReady() {
   if (leader().pending().has_value() || std::exchange(is_postponed_, true)) return;
   env_->isr_updater->WhenReady(guard_.Wrap([this] {
     is_postponed_ = false;
-    if (!env_->alive) return;
     MaybePropose();
     if (!is_busy()) owner_->OnProposalsEnded();
   }));
@@ -52,7 +49,7 @@ void IsrProposals::Submit(const IsrProposal& proposal) {
   submitted_ = proposal.partition_epoch;
   env_->isr_updater->Submit(proposal, guard_.Wrap([this, proposal](const IsrOutcome& outcome) {
     // Another role, or one in another epoch, asked for something else.
-    if (!env_->alive || !leads()) return;
+    if (!leads()) return;
     if (leader().leader_epoch() != proposal.leader_epoch) return;
     if (submitted_ == proposal.partition_epoch) submitted_.reset();
     owner_->OnProposalsEnded();
@@ -90,9 +87,8 @@ void IsrProposals::CountChange(size_t before) {
 }
 
 void IsrProposals::RetryLater(Micros delay) {
-  if (retry_timer_ != TimerId::kNone) return;
-  retry_timer_ = env_->loop->RunAfter(delay, [this] {
-    retry_timer_ = TimerId::kNone;
+  if (retry_timer_.is_set()) return;
+  retry_timer_.RunAfter(delay, [this] {
     if (!leads()) return;
     if (leader().pending().has_value()) {
       Submit(*leader().pending());
@@ -104,17 +100,16 @@ void IsrProposals::RetryLater(Micros delay) {
 }
 
 void IsrProposals::ArmLagTimer() {
-  if (lag_timer_ != TimerId::kNone || !leads() || leader().pending().has_value()) {
+  if (lag_timer_.is_set() || !leads() || leader().pending().has_value()) {
     return;
   }
-  if (retry_timer_ != TimerId::kNone) return;
+  if (retry_timer_.is_set()) return;
   const MonoTime now = env_->loop->Now();
   const std::optional<MonoTime> due = leader().NextLagCheck(owner_->log_end(), now);
   if (!due.has_value()) return;
   Micros delay = std::max(*due - now, Micros(0));
   if (BUGGIFY("broker.check_lag_early", 0.05)) delay = Millis(1);
-  lag_timer_ = env_->loop->RunAfter(delay, [this] {
-    lag_timer_ = TimerId::kNone;
+  lag_timer_.RunAfter(delay, [this] {
     owner_->AdvanceHighWatermark();
     MaybePropose();
     ArmLagTimer();

@@ -9,16 +9,15 @@
 // Source: KIP-497.
 #pragma once
 
-#include <memory>
 #include <optional>
 
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/ids.h"
-#include "base/timer_id.h"
 #include "broker/replica/leader/isr_updater.h"
 #include "broker/replica/partition/partition_env.h"
 #include "broker/replica/partition/replica_state.h"
+#include "broker/replica/timer.h"
 
 namespace quorate {
 
@@ -39,8 +38,12 @@ class IsrProposals {
   };
 
   // `current` and `owner` outlive this.
-  IsrProposals(std::shared_ptr<PartitionEnv> env, ReplicaState& current, Owner* owner)
-      : env_(std::move(env)), current_(current), owner_(owner) {}
+  IsrProposals(PartitionEnv* env, ReplicaState& current, Owner* owner)
+      : env_(env),
+        current_(current),
+        owner_(owner),
+        lag_timer_(env->loop),
+        retry_timer_(env->loop) {}
 
   // The partition leads in a new epoch: earlier proposals no longer matter.
   void BeginEpoch();
@@ -52,7 +55,8 @@ class IsrProposals {
   void ArmLagTimer();
   // Counts a change of the in-sync replicas, of which there were `before`.
   void CountChange(size_t before);
-  void CancelTimers();
+  // The partition no longer leads.
+  void EndRole();
   // Whether a proposal waits for its turn or for its outcome.
   bool is_busy() const { return is_postponed_ || submitted_.has_value(); }
 
@@ -63,11 +67,11 @@ class IsrProposals {
   void OnOutcome(const IsrProposal& proposal, const IsrOutcome& told);
   void RetryLater(Micros delay);
 
-  const std::shared_ptr<PartitionEnv> env_;
+  PartitionEnv* const env_;
   ReplicaState& current_;
   Owner* const owner_;
-  TimerId lag_timer_ = TimerId::kNone;
-  TimerId retry_timer_ = TimerId::kNone;
+  Timer lag_timer_;
+  Timer retry_timer_;
   int64_t failures_ = 0;  // in a row
   // Partition epoch of the proposal whose outcome is not known yet. It must not be sent twice: if
   // the controller refused one copy and carried out the other, the committed ISR would have a

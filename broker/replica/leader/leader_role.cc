@@ -21,37 +21,29 @@ constexpr Micros kEndPatience = std::chrono::milliseconds(200);
 
 }  // namespace
 
-LeaderRole::LeaderRole(std::shared_ptr<PartitionEnv> env, const TopicPartition& partition,
-                       const LogSeat& seat, const ReplicaConfig& config, ReplicaState& current,
-                       Owner* owner)
-    : env_(std::move(env)),
+LeaderRole::LeaderRole(PartitionEnv* env, const TopicPartition& partition, const LogHandle& handle,
+                       const ReplicaConfig& config, ReplicaState& current, Owner* owner)
+    : env_(env),
       partition_(partition),
-      seat_(seat),
+      handle_(handle),
       config_(config),
       owner_(owner),
       current_(current),
       isr_(env_, current, this),
       acks_(env_->loop, [this](absl::Status why) { return owner_->Refusal(std::move(why)); }),
-      trims_(env_->loop) {}
-
-void LeaderRole::CancelTimers() {
-  acks_.CancelTimer();
-  trims_.CancelTimer();
-  isr_.CancelTimers();
-  env_->loop->Cancel(std::exchange(handover_timer_, TimerId::kNone));
-  env_->loop->Cancel(end_timer_);
-  end_timer_ = TimerId::kNone;
-}
+      end_timer_(env_->loop),
+      trims_(env_->loop),
+      handover_timer_(env_->loop) {}
 
 // --- The role ---
 
 replica::Leading LeaderRole::Begin(const PartitionState& state) {
   env_->loop->AssertOnLoop();
-  QCHECK(seat_.log() != nullptr);
+  QCHECK(handle_.log() != nullptr);
   QCHECK_EQ(state.leader, env_->broker);
   InheritedTail tail;
   if (env_->candidates_known && state.replicas.size() > 1 && !MUTANT("hide-skipped-epochs")) {
-    const std::optional<LeaderEpoch> last = seat_.log()->EpochAt(log_end() - 1);
+    const std::optional<LeaderEpoch> last = handle_.log()->EpochAt(log_end() - 1);
     tail = InheritedTail(log_end(), last.value_or(state.leader_epoch), state.leader_epoch);
   }
   isr_.BeginEpoch();
@@ -82,18 +74,17 @@ void LeaderRole::MaybeFinishHandover() {
   progress().RequireForJoining(handover_.needed());
   if (!handover_.is_awaited()) return;
   if (OthersHoldAll()) return env_->loop->Post(handover_.TakeWaiter());
-  if (handover_timer_ != TimerId::kNone) return;
-  handover_timer_ = env_->loop->RunAfter(Handover::kFollowerTimeout, guard_.Wrap([this] {
-    handover_timer_ = TimerId::kNone;
+  if (handover_timer_.is_set()) return;
+  handover_timer_.RunAfter(Handover::kFollowerTimeout, [this] {
     if (OthersHoldAll()) return;
     progress().ExpireFollowersBelow(handover_.needed());
     isr_.MaybePropose();
-  }));
+  });
 }
 
 void LeaderRole::EndHandover() {
   handover_.Cancel();
-  env_->loop->Cancel(std::exchange(handover_timer_, TimerId::kNone));
+  handover_timer_.Cancel();
   if (!leads()) return;
   progress().RequireForJoining(Offset(0));
   ReleaseHeldAcks();
@@ -102,7 +93,7 @@ void LeaderRole::EndHandover() {
 void LeaderRole::End() {
   env_->loop->AssertOnLoop();
   QCHECK(!leads());
-  isr_.CancelTimers();
+  isr_.EndRole();
   const absl::Status why = KafkaStatus(KafkaError::kNotLeaderOrFollower);
   acks_.RefuseAll(why);
   CompleteEndQueries(/*all=*/true);
@@ -146,12 +137,11 @@ void LeaderRole::AdvanceHighWatermark() {
   if (env_->barriers.commits.is_closed()) {
     if (std::exchange(awaits_backup_, true)) return;
     return env_->barriers.commits.Await(guard_.Wrap([this] {
-      const auto hold = owner_->Hold();
       awaits_backup_ = false;
       AdvanceHighWatermark();
     }));
   }
-  if (progress().AdvanceHighWatermark(seat_.held_end(), log_end(), config_.min_isr,
+  if (progress().AdvanceHighWatermark(handle_.held_end(), log_end(), config_.min_isr,
                                       env_->loop->Now(), env_->brokers)) {
     owner_->SetHighWatermark(progress().high_watermark());
   } else if (progress().has_epochs_to_report()) {
@@ -161,7 +151,6 @@ void LeaderRole::AdvanceHighWatermark() {
 
 void LeaderRole::OnIsrChanged() {
   if (!leads()) return;
-  const auto hold = owner_->Hold();
   if (!HasMinIsr()) {
     // The high watermark stops, so appends cannot wait for it because of a predicted handover.
     if (!handover_.has_begun() && env_->holds_lease && env_->holds_lease()) acks_.OnLease();
@@ -181,7 +170,7 @@ void LeaderRole::Acknowledge(AppendQueue::Entry&& append, Offset needed, AppendO
   QCHECK_LE(needed, log_end());
   // The client's time is for the replicas. It does not end with the leader's own flush, which takes
   // its moment however little the client has.
-  if (needed > seat_.durable_end() && seat_.MustFlush(needed)) {
+  if (needed > handle_.durable_end() && handle_.MustFlush(needed)) {
     append.deadline = std::max(append.deadline, env_->loop->Now() + kOwnFlushPatience);
   }
   if (BUGGIFY("broker.ack_times_out_early", 0.003)) append.deadline = env_->loop->Now();
@@ -190,7 +179,7 @@ void LeaderRole::Acknowledge(AppendQueue::Entry&& append, Offset needed, AppendO
     handover_.NoteAcknowledged(needed);
   }
   if (append.request.acks == 1) {
-    if (config_.flush_before_ack || !leads() || !seat_.MustFlush(needed))
+    if (config_.flush_before_ack || !leads() || !handle_.MustFlush(needed))
       return AcknowledgeAlone(needed, append.deadline, std::move(outcome), std::move(append.done));
     acks_.WaitForFlush(needed, std::move(outcome),
                        [this, needed, deadline = append.deadline,
@@ -240,14 +229,11 @@ void LeaderRole::AcknowledgeWithLease(Offset needed, MonoTime deadline, AppendOu
 
 void LeaderRole::ReleaseHeldAcks() {
   if (handover_.has_begun()) return;
-  const auto hold = owner_->Hold();
   if (!env_->holds_lease || env_->holds_lease()) return acks_.OnLease();
   if (std::exchange(awaits_lease_, true)) return;
   env_->await_lease(guard_.Wrap([this] {
     awaits_lease_ = false;
-    if (!env_->alive || handover_.has_begun()) return;
-    const auto held = owner_->Hold();
-    acks_.OnLease();
+    if (!handover_.has_begun()) acks_.OnLease();
   }));
 }
 
@@ -272,12 +258,8 @@ void LeaderRole::CompleteEndQueries(bool all) {
     const bool over = all || one.needed <= owner_->high_watermark() || one.deadline <= now;
     (over ? ready : end_queries_).push_back(std::move(one));
   }
-  if (!end_queries_.empty() && end_timer_ == TimerId::kNone) {
-    end_timer_ = env_->loop->RunAt(end_queries_.front().deadline, guard_.Wrap([this] {
-      end_timer_ = TimerId::kNone;
-      CompleteEndQueries(/*all=*/false);
-    }));
-  }
+  if (!end_queries_.empty() && !end_timer_.is_set())
+    end_timer_.RunAt(end_queries_.front().deadline, [this] { CompleteEndQueries(/*all=*/false); });
   for (EndQuery& one : ready) one.done(owner_->OffsetFor(one.query));
 }
 
@@ -290,7 +272,7 @@ void LeaderRole::WaitForTrim(Offset start, Micros patience, TrimDone done) {
 
 void LeaderRole::CompleteTrims() {
   if (trims_.empty() || !leads()) return;
-  Offset low = seat_.log()->log_start_offset();
+  Offset low = handle_.log()->log_start_offset();
   for (const NodeId replica : progress().isr()) {
     if (replica == env_->broker) continue;
     const auto start = role().log_starts.find(replica);
@@ -310,19 +292,17 @@ void LeaderRole::OnHighWatermark() {
 
 void LeaderRole::AckCommitted() {
   if (acks_.waits_for_replicas() && BUGGIFY("broker.ack_late", 0.01)) {
-    env_->loop->RunAfter(Millis(30), guard_.Wrap([this] {
-      if (env_->alive) AckCommitted();
-    }));
+    env_->loop->RunAfter(Millis(30), guard_.Wrap([this] { AckCommitted(); }));
     return;
   }
   acks_.OnHighWatermark(owner_->high_watermark(), leads() && HasMinIsr());
 }
 
 void LeaderRole::OnFlushed() {
-  const auto hold = owner_->Hold();
   // An append that came while the flush was under way may have to wait for the next one.
   acks_.OnFlushed([this](Offset needed) {
-    return seat_.log() != nullptr && (needed <= seat_.durable_end() || !seat_.MustFlush(needed));
+    return handle_.log() != nullptr &&
+           (needed <= handle_.durable_end() || !handle_.MustFlush(needed));
   });
 }
 

@@ -12,24 +12,23 @@
 // Thread-compatible: owned by a Partition.
 #pragma once
 
-#include <memory>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/ids.h"
-#include "base/timer_id.h"
 #include "broker/replica/leader/ack_waiters.h"
 #include "broker/replica/leader/append_queue.h"
 #include "broker/replica/leader/handover.h"
 #include "broker/replica/leader/isr_proposals.h"
 #include "broker/replica/leader/leader_state.h"
 #include "broker/replica/leader/trim_waiters.h"
-#include "broker/replica/partition/log_seat.h"
+#include "broker/replica/partition/log_handle.h"
 #include "broker/replica/partition/partition_env.h"
 #include "broker/replica/replica_config.h"
 #include "broker/replica/replica_requests.h"
+#include "broker/replica/timer.h"
 
 namespace quorate {
 
@@ -37,8 +36,6 @@ class LeaderRole final : private IsrProposals::Owner {
  public:
   class Owner {
    public:
-    // The result keeps the owner alive, and this object with it: a callback may drop the partition.
-    virtual std::shared_ptr<void> Hold() = 0;
     // The replica's high watermark, which exists in every role.
     virtual Offset high_watermark() const = 0;
     // Raises the high watermark to `high_watermark`. Afterwards the owner calls OnHighWatermark.
@@ -55,8 +52,8 @@ class LeaderRole final : private IsrProposals::Owner {
   };
 
   // All references outlive this object. `config` may change: then call OnIsrChanged.
-  LeaderRole(std::shared_ptr<PartitionEnv> env, const TopicPartition& partition,
-             const LogSeat& seat, const ReplicaConfig& config, ReplicaState& current, Owner* owner);
+  LeaderRole(PartitionEnv* env, const TopicPartition& partition, const LogHandle& handle,
+             const ReplicaConfig& config, ReplicaState& current, Owner* owner);
 
   // --- The role ---
 
@@ -127,8 +124,6 @@ class LeaderRole final : private IsrProposals::Owner {
   void OnHighWatermark();
   // The log was flushed.
   void OnFlushed();
-  // Before PartitionEnv::alive turns false.
-  void CancelTimers();
 
  private:
   void OnProposalsEnded() override { owner_->OnProposalsEnded(); }
@@ -141,7 +136,7 @@ class LeaderRole final : private IsrProposals::Owner {
   };
   replica::Leading& role() const { return current_.As<replica::Leading>(); }
   LeaderState& progress() const { return role().progress; }
-  Offset log_end() const override { return seat_.log()->end_offset(); }
+  Offset log_end() const override { return handle_.log()->end_offset(); }
   // Completes an append with acks=1, whose write has ended.
   void AcknowledgeAlone(Offset needed, MonoTime deadline, AppendOutcome outcome, AppendDone done);
   void AcknowledgeWithLease(Offset needed, MonoTime deadline, AppendOutcome outcome,
@@ -154,21 +149,21 @@ class LeaderRole final : private IsrProposals::Owner {
   // Completes the queries whose wait is over, or `all`.
   void CompleteEndQueries(bool all);
 
-  const std::shared_ptr<PartitionEnv> env_;
+  PartitionEnv* const env_;
   const TopicPartition partition_;
-  const LogSeat& seat_;
+  const LogHandle& handle_;
   const ReplicaConfig& config_;
   Owner* const owner_;
   ReplicaState& current_;
   IsrProposals isr_;
   AckWaiters acks_;
   std::vector<EndQuery> end_queries_;
-  TimerId end_timer_ = TimerId::kNone;
+  Timer end_timer_;
   TrimWaiters trims_;
   bool awaits_backup_ = false;  // BackupBarriers::commits will advance the high watermark
   bool awaits_lease_ = false;
   Handover handover_;
-  TimerId handover_timer_ = TimerId::kNone;
+  Timer handover_timer_;
   Guard guard_;
 };
 

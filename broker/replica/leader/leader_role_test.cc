@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "broker/replica/testing/seat_world.h"
+#include "broker/replica/testing/handle_world.h"
 #include "proto/kafka/status_to_error.h"
 
 namespace quorate {
@@ -26,7 +26,7 @@ struct DeafController final : IsrUpdater {
 };
 
 // Broker 1 leads; 2 is in sync with it, 3 is not.
-struct LeaderRoleTest : ::testing::Test, testing::SeatWorld, LeaderRole::Owner {
+struct LeaderRoleTest : ::testing::Test, testing::HandleWorld, LeaderRole::Owner {
   LeaderRoleTest() {
     env->isr_updater = &controller;
     image.leader = NodeId(1);
@@ -38,9 +38,8 @@ struct LeaderRoleTest : ::testing::Test, testing::SeatWorld, LeaderRole::Owner {
     current.TransitionTo(leading.Begin(image));
   }
 
-  std::shared_ptr<void> Hold() override { return held; }
   void OnFlushed(const absl::Status& status) override {
-    SeatWorld::OnFlushed(status);
+    HandleWorld::OnFlushed(status);
     leading.AdvanceHighWatermark();
     leading.OnFlushed();
   }
@@ -67,9 +66,9 @@ struct LeaderRoleTest : ::testing::Test, testing::SeatWorld, LeaderRole::Owner {
     entry.request.acks = acks;
     entry.deadline = loop.Now() + std::chrono::seconds(30);
     entry.done = [told](const AppendOutcome& outcome) { *told = kafka::ErrorFor(outcome.status); };
-    leading.BeforeAppend(seat.log()->end_offset());
+    leading.BeforeAppend(handle.log()->end_offset());
     Append(1);
-    leading.Acknowledge(std::move(entry), seat.log()->end_offset(), {});
+    leading.Acknowledge(std::move(entry), handle.log()->end_offset(), {});
     leading.AfterAppend();
     return told;
   }
@@ -91,7 +90,7 @@ struct LeaderRoleTest : ::testing::Test, testing::SeatWorld, LeaderRole::Owner {
   DeafController controller;
   PartitionState image;
   Offset committed{0};
-  LeaderRole leading{env, id, seat, config, current, this};
+  LeaderRole leading{env, id, handle, config, current, this};
 };
 
 TEST_F(LeaderRoleTest, FollowersThatCatchUpWhileTheControllerIsBusyJoinTogether) {
@@ -274,7 +273,7 @@ TEST_F(LeaderRoleTest, ATrimIsDoneOnceAllInSyncReplicasStartThere) {
   Produce(-1);
   Flush();
   FetchFrom(2, Offset(1));
-  ASSERT_TRUE(seat.log()->IncrementLogStartOffset(Offset(1)).ok());
+  ASSERT_TRUE(handle.log()->IncrementLogStartOffset(Offset(1)).ok());
   Offset low = kNoOffset;
   leading.WaitForTrim(Offset(1), std::chrono::seconds(30),
                       [&](const TrimOutcome& outcome) { low = outcome.low_watermark; });

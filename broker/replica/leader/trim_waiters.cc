@@ -29,21 +29,12 @@ void TrimWaiters::Refuse(const absl::Status& why) {
   for (auto& [needed, waiter] : std::exchange(waiters_, {})) waiter.done({why, kNoOffset});
 }
 
-void TrimWaiters::CancelTimer() {
-  loop_->Cancel(timer_);
-  timer_ = TimerId::kNone;
-}
-
 void TrimWaiters::ArmTimer() {
   if (waiters_.empty()) return;
   const auto first = std::min_element(waiters_.begin(), waiters_.end(), [](auto& a, auto& b) {
     return a.second.deadline < b.second.deadline;
   });
-  CancelTimer();
-  timer_ = loop_->RunAt(first->second.deadline, [this] {
-    timer_ = TimerId::kNone;
-    OnTimer();
-  });
+  timer_.RunAt(first->second.deadline, [this] { OnTimer(); });
 }
 
 void TrimWaiters::OnTimer() {

@@ -11,16 +11,14 @@
 #include "absl/status/status.h"
 #include "base/clock.h"
 #include "base/ids.h"
-#include "base/timer_id.h"
 #include "broker/replica/replica_requests.h"
+#include "broker/replica/timer.h"
 
 namespace quorate {
 
-class EventLoop;
-
 class TrimWaiters {
  public:
-  explicit TrimWaiters(EventLoop* loop) : loop_(loop) {}
+  explicit TrimWaiters(EventLoop* loop) : loop_(loop), timer_(loop) {}
 
   // `done` runs once all in-sync replicas begin at `needed` or above, or with REQUEST_TIMED_OUT
   // after `patience`.
@@ -30,8 +28,6 @@ class TrimWaiters {
   // Every in-sync replica begins at `low_watermark` or above.
   void OnLowWatermark(Offset low_watermark);
   void Refuse(const absl::Status& why);
-  // From now on no request is refused because its time is up.
-  void CancelTimer();
 
  private:
   struct Waiter {
@@ -44,7 +40,7 @@ class TrimWaiters {
   EventLoop* const loop_;
   std::multimap<Offset, Waiter> waiters_;  // by the offset that they need
   Offset low_watermark_ = kNoOffset;       // from the last call
-  TimerId timer_ = TimerId::kNone;
+  Timer timer_;
 };
 
 }  // namespace quorate

@@ -7,35 +7,30 @@
 
 namespace quorate {
 
-void CheckpointWriter::MarkDirty(const std::shared_ptr<CheckpointSource>& source) {
+void CheckpointWriter::MarkDirty(CheckpointSource* source, const Guard& its_guard) {
   if (source->checkpoint_dirty) return;
   source->checkpoint_dirty = true;
-  dirty_.push_back(source);
+  dirty_.emplace_back(source, its_guard);
   ArmTimer();
 }
 
 void CheckpointWriter::ArmTimer() {
-  if (timer_ != TimerId::kNone || places_.closed) return;
+  if (timer_.is_set() || places_.closed) return;
   const Micros interval = BUGGIFY("broker.checkpoint_soon", 0.5) ? Micros(Millis(20)) : interval_;
-  timer_ = places_.env.loop->RunAfter(interval, [this] {
-    timer_ = TimerId::kNone;
+  timer_.RunAfter(interval, [this] {
     Write();
     on_interval_();
   });
 }
 
-void CheckpointWriter::CancelTimer() {
-  if (timer_ != TimerId::kNone) places_.env.loop->Cancel(std::exchange(timer_, TimerId::kNone));
-}
-
 void CheckpointWriter::Write() {
   struct Written {
-    std::weak_ptr<CheckpointSource> source;
+    WeakRef<CheckpointSource> source;
     uint64_t truncation_count;
   };
   std::map<LogDirectory*, std::vector<Written>> written;
-  for (const std::weak_ptr<CheckpointSource>& weak : std::exchange(dirty_, {})) {
-    const std::shared_ptr<CheckpointSource> source = weak.lock();
+  for (const WeakRef<CheckpointSource>& weak : std::exchange(dirty_, {})) {
+    CheckpointSource* const source = weak.get();
     if (source == nullptr) continue;
     source->checkpoint_dirty = false;
     LogDirectory* const directory =
@@ -51,7 +46,7 @@ void CheckpointWriter::Write() {
     directory->WriteCheckpoints([list = std::move(sources->second)](const absl::Status& status) {
       if (!status.ok()) return;
       for (const Written& one : list) {
-        if (const auto source = one.source.lock()) source->OnCheckpointed(one.truncation_count);
+        if (auto* const source = one.source.get()) source->OnCheckpointed(one.truncation_count);
       }
     });
   }

@@ -8,15 +8,15 @@
 
 #include <cstdint>
 #include <functional>
-#include <memory>
 #include <optional>
 #include <utility>
 #include <vector>
 
 #include "base/clock.h"
 #include "base/task.h"
-#include "base/timer_id.h"
 #include "broker/replica/log_dirs/log_places.h"
+#include "broker/replica/timer.h"
+#include "broker/replica/weak_ref.h"
 
 namespace quorate {
 
@@ -38,25 +38,27 @@ class CheckpointWriter {
  public:
   // `places` outlives this. `on_interval` runs after each write that the timer has begun.
   CheckpointWriter(LogPlaces& places, Micros interval, std::function<void()> on_interval)
-      : places_(places), interval_(interval), on_interval_(std::move(on_interval)) {}
-  ~CheckpointWriter() { CancelTimer(); }
+      : places_(places),
+        interval_(interval),
+        on_interval_(std::move(on_interval)),
+        timer_(places.env.loop) {}
 
   // The source's positions moved.
-  void MarkDirty(const std::shared_ptr<CheckpointSource>& source);
+  void MarkDirty(CheckpointSource* source, const Guard& its_guard);
   // Writes the dirty positions now.
   void Write();
   // Calls `done` once the checkpoints requested so far are written or have failed; maybe at once.
   void AfterWrites(Task done);
   // Lets an interval begin, unless one has.
   void ArmTimer();
-  void CancelTimer();
+  void CancelTimer() { timer_.Cancel(); }
 
  private:
   LogPlaces& places_;
   const Micros interval_;
   const std::function<void()> on_interval_;
-  std::vector<std::weak_ptr<CheckpointSource>> dirty_;
-  TimerId timer_ = TimerId::kNone;
+  std::vector<WeakRef<CheckpointSource>> dirty_;
+  Timer timer_;
 };
 
 }  // namespace quorate

@@ -94,19 +94,22 @@ void SetCopiesAside(LogPlaces& places, RestorableLogs& restorable, const LogName
     CopyDeparture departure{name,   copy->path(), places.StrayName(name.DirectoryName()),
                             stored, copy->id(),   restorable.deleted_topics(),
                             written};
-    copy->RunThen(
+    copy->Submit(
+        DiskJob::kFiles,
         [files = places.env.file_system, departure = std::move(departure)]() mutable {
           departure.Run(files);
           return std::move(departure);
         },
-        [&places, &restorable, copy, copies = std::move(copies),
-         then = std::move(then)](const CopyDeparture& left) mutable {
-          if (left.status.ok() && left.kept) {
-            restorable.Add({*left.kept, left.name.partition}, copy);
+        [&places, &restorable, name, copy, copies = std::move(copies),
+         then = std::move(then)](const absl::StatusOr<CopyDeparture>& left) mutable {
+          if (!left.ok()) {
+            OnCopySetAside(places, name, copy, "", left.status());
+          } else if (left->status.ok() && left->kept) {
+            restorable.Add({*left->kept, name.partition}, copy);
           } else {
-            OnCopySetAside(places, left.name, copy, left.stray, left.status);
+            OnCopySetAside(places, name, copy, left->stray, left->status);
           }
-          SetCopiesAside(places, restorable, left.name, std::move(copies), std::move(then));
+          SetCopiesAside(places, restorable, name, std::move(copies), std::move(then));
         });
   });
 }
@@ -132,9 +135,14 @@ void ChooseCopy(LogPlaces& places, RestorableLogs& restorable, const LogName& na
     directory->offsets().Describe(name, /*are_exact=*/false, &options);
     candidates.push_back({directory, directory->path() + "/" + directory_name, options});
   }
-  all.front()->RunThen(
+  all.front()->Submit(
+      DiskJob::kFiles,
       [files = places.env.file_system, candidates] { return MostAdvanced(files, candidates); },
-      [&places, &restorable, name, then = std::move(then)](const LogDirectory* chosen) mutable {
+      [&places, &restorable, name, all,
+       then = std::move(then)](const absl::StatusOr<LogDirectory*>& best) mutable {
+        // The log stays in the directory that hangs, where it is not opened.
+        if (!best.ok() && all.size() > 1) return then();
+        const LogDirectory* const chosen = best.value_or(all.front());
         SetCopiesAside(places, restorable, name,
                        places.catalogue.KeepOnly(name.DirectoryName(), chosen), std::move(then));
       });

@@ -6,10 +6,10 @@
 
 namespace quorate {
 
-void Departures::Begin(const PartitionPtr& partition) {
+void Departures::Begin(Partition* partition) {
   const std::string name = partition->log_name().DirectoryName();
   const auto waiting = wait_for_name_.find(name);
-  if (waiting != wait_for_name_.end() && waiting->second.lock() == partition) {
+  if (waiting != wait_for_name_.end() && waiting->second.get() == partition) {
     wait_for_name_.erase(waiting);
   }
   wait_for_id_.erase(partition->id());
@@ -17,7 +17,7 @@ void Departures::Begin(const PartitionPtr& partition) {
   leaving_ids_.insert(partition->id());
 }
 
-void Departures::End(const PartitionPtr& partition) {
+void Departures::End(Partition* partition) {
   const auto [begin, end] = leaving_.equal_range(partition->log_name().DirectoryName());
   const auto left =
       std::find_if(begin, end, [&](const auto& item) { return item.second == partition; });
@@ -28,11 +28,11 @@ void Departures::End(const PartitionPtr& partition) {
   leaving_ids_.erase(id);
 }
 
-std::vector<Departures::PartitionPtr> Departures::TakeWaiting(const Partition& left) {
-  std::vector<PartitionPtr> next;
+std::vector<Partition*> Departures::TakeWaiting(const Partition& left) {
+  std::vector<Partition*> next;
   const auto take = [&next](auto node) {
-    PartitionPtr partition = node.empty() ? nullptr : node.mapped().lock();
-    if (partition != nullptr) next.push_back(std::move(partition));
+    Partition* const partition = node.empty() ? nullptr : node.mapped().get();
+    if (partition != nullptr) next.push_back(partition);
   };
   const std::string name = left.log_name().DirectoryName();
   if (!leaving_.contains(name)) take(wait_for_name_.extract(name));
@@ -40,14 +40,14 @@ std::vector<Departures::PartitionPtr> Departures::TakeWaiting(const Partition& l
   return next;
 }
 
-bool Departures::MayOpen(const PartitionPtr& partition) {
+bool Departures::MayOpen(Partition* partition) {
   const std::string name = partition->log_name().DirectoryName();
   if (leaving_.contains(name)) {
-    wait_for_name_[name] = partition;
+    wait_for_name_[name] = partition->ref();
     return false;
   }
   if (leaving_ids_.contains(partition->id())) {
-    wait_for_id_[partition->id()] = partition;
+    wait_for_id_[partition->id()] = partition->ref();
     return false;
   }
   return true;
@@ -58,15 +58,11 @@ void Departures::DropWaiting() {
   wait_for_id_.clear();
 }
 
-std::vector<Departures::PartitionPtr> Departures::All() const {
-  std::vector<PartitionPtr> all;
+std::vector<Partition*> Departures::All() const {
+  std::vector<Partition*> all;
   all.reserve(leaving_.size());
   for (const auto& [name, partition] : leaving_) all.push_back(partition);
   return all;
-}
-
-void Departures::CancelTimers() {
-  for (const auto& [name, partition] : leaving_) partition->CancelTimers();
 }
 
 }  // namespace quorate

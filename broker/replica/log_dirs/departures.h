@@ -11,7 +11,6 @@
 #pragma once
 
 #include <map>
-#include <memory>
 #include <set>
 #include <string>
 #include <vector>
@@ -22,33 +21,29 @@ namespace quorate {
 
 class Departures {
  public:
-  using PartitionPtr = std::shared_ptr<Partition>;
-
   // The partition begins to leave, and no longer waits for others.
-  void Begin(const PartitionPtr& partition);
+  void Begin(Partition* partition);
   // The partition has left. REQUIRES: Begin was called for it.
-  void End(const PartitionPtr& partition);
+  void End(Partition* partition);
   // The partitions that waited for `left`, which has left. Each may have to wait for another one.
-  std::vector<PartitionPtr> TakeWaiting(const Partition& left);
+  std::vector<Partition*> TakeWaiting(const Partition& left);
 
   // False if another partition has to leave first: then `partition` waits.
-  bool MayOpen(const PartitionPtr& partition);
+  bool MayOpen(Partition* partition);
   // Drops the waiting partitions: none of them will open.
   void DropWaiting();
 
   bool empty() const { return leaving_.empty(); }
-  // Before PartitionEnv::alive turns false.
-  void CancelTimers();
   // Those that are leaving.
-  std::vector<PartitionPtr> All() const;
+  std::vector<Partition*> All() const;
 
  private:
   // By the name of the log's directory.
-  std::multimap<std::string, PartitionPtr> leaving_;
-  std::map<std::string, std::weak_ptr<Partition>> wait_for_name_;
+  std::multimap<std::string, Partition*> leaving_;
+  std::map<std::string, PartitionRef> wait_for_name_;
   // The same by id.
   std::multiset<TopicPartition> leaving_ids_;
-  std::map<TopicPartition, std::weak_ptr<Partition>> wait_for_id_;
+  std::map<TopicPartition, PartitionRef> wait_for_id_;
 };
 
 }  // namespace quorate

@@ -3,29 +3,27 @@
 
 #include <gtest/gtest.h>
 
+#include <list>
 #include <memory>
 #include <string>
 #include <vector>
 
 #include "base/testing/test_loop.h"
+#include "broker/replica/testing/replica_cluster.h"
 
 namespace quorate {
 namespace {
 
 struct DeparturesTest : ::testing::Test {
-  DeparturesTest() {
-    env->loop = &loop;
-    env->pool = &pool;
+  Partition* Make(const std::string& topic, uint8_t id) {
+    return &partitions.emplace_back(&env, LogName{topic, PartitionIndex(0), Uuid({id})},
+                                    ReplicaConfig());
   }
-  std::shared_ptr<Partition> Make(const std::string& topic, uint8_t id) {
-    return std::make_shared<Partition>(env, LogName{topic, PartitionIndex(0), Uuid({id})},
-                                       ReplicaConfig());
-  }
-  using Partitions = std::vector<std::shared_ptr<Partition>>;
+  using Partitions = std::vector<Partition*>;
 
   TestLoop loop;
-  TestPool pool{&loop};
-  std::shared_ptr<PartitionEnv> env = std::make_shared<PartitionEnv>();
+  PartitionEnv env = testing::EnvOn(&loop);
+  std::list<Partition> partitions;
   Departures departures;
 };
 

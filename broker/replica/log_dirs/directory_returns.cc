@@ -5,7 +5,6 @@
 #include "base/check.h"
 #include "base/event_loop.h"
 #include "base/status_macros.h"
-#include "storage/damage.h"
 #include "storage/wal/wal_replay.h"
 
 namespace quorate {
@@ -15,14 +14,6 @@ namespace {
 constexpr Micros kReturnPause = Millis(100);
 // An attempt that runs out of space may have read a whole write-ahead log.
 constexpr Micros kFailedReturnPause = Millis(2000);
-
-bool IsUsingItsDisk(const Partition& partition) {
-  return partition.seat().job() != LogSeat::Job::kNone || partition.seat().is_writing();
-}
-
-bool IsDiskError(const absl::Status& status) {
-  return !status.ok() && !absl::IsResourceExhausted(status) && !IsDamage(status);
-}
 
 // BLOCKS.
 absl::StatusOr<std::vector<std::string>> CloseAndList(FileSystem* files, const std::string& path,
@@ -52,49 +43,34 @@ absl::StatusOr<std::vector<std::string>> CloseAndList(FileSystem* files, const s
 }  // namespace
 
 void DirectoryReturns::Begin(LogDirectory* directory) {
-  Advance(attempts_[directory->path()] = std::make_shared<Attempt>(Attempt{directory}), nullptr);
+  Cancel(directory);
+  Advance(attempts_.try_emplace(directory->path(), directory).first->second, nullptr);
 }
 
-void DirectoryReturns::NoteDeparture(const std::shared_ptr<Partition>& partition) {
-  if (IsUsingItsDisk(*partition) && partition->seat().directory() != nullptr)
-    departed_.push_back(partition);
+void DirectoryReturns::AdvanceLater(const Attempt& attempt, Micros pause) {
+  env_.shared->loop->RunAfter(pause,
+                              attempt.guard.Wrap([this, &attempt] { Advance(attempt, nullptr); }));
 }
 
-void DirectoryReturns::AdvanceLater(const std::weak_ptr<Attempt>& weak, Micros pause) {
-  env_.shared->loop->RunAfter(pause, [this, weak] {
-    if (!weak.expired()) Advance(weak, nullptr);
-  });
-}
-
-std::optional<std::vector<std::shared_ptr<Partition>>> DirectoryReturns::IdleReplicasIn(
+std::optional<std::vector<Partition*>> DirectoryReturns::IdleReplicasIn(
     const LogDirectory& directory) {
-  const LogManager& logs = *env_.shared->logs;
-  std::erase_if(departed_, [](const auto& one) {
-    if (IsUsingItsDisk(*one)) return false;
-    one->CheckLog();
-    return true;
-  });
-  const auto is_in_it = [&directory](const auto& one) {
-    return one->seat().directory() == &directory;
-  };
-  if (!env_.is_settled() || !logs.IsQuiet(directory) || std::ranges::any_of(departed_, is_in_it))
-    return std::nullopt;
-  std::vector<std::shared_ptr<Partition>> replicas;
+  if (!env_.is_settled(directory) || !env_.shared->logs->IsQuiet(directory)) return std::nullopt;
+  std::vector<Partition*> replicas;
   for (const auto& [id, partition] : *env_.shared->partitions) {
-    if (!is_in_it(partition)) continue;
+    if (partition->handle().directory() != &directory) continue;
     // A leader must not forget what it knew within its epoch.
-    if (IsUsingItsDisk(*partition) || Contains(partition->state().isr, env_.shared->broker))
+    if (!partition->handle().is_idle() || Contains(partition->metadata().isr, env_.shared->broker))
       return std::nullopt;
-    replicas.push_back(partition);
+    replicas.push_back(partition.get());
   }
   return replicas;
 }
 
-std::vector<std::unique_ptr<Log>> DirectoryReturns::Renew(
-    const std::vector<std::shared_ptr<Partition>>& replicas, LogDirectory* directory) const {
+std::vector<std::unique_ptr<Log>> DirectoryReturns::Renew(const std::vector<Partition*>& replicas,
+                                                          LogDirectory* directory) const {
   std::vector<std::unique_ptr<Log>> logs;
-  for (const auto& partition : replicas) {
-    QCHECK(!IsUsingItsDisk(*partition));  // so it gives its log away at once
+  for (Partition* const partition : replicas) {
+    QCHECK(partition->handle().is_idle());  // so it gives its log away at once
     const CheckpointSource& source = *partition;
     if (const auto positions = source.CheckpointPositions())
       directory->offsets().Set(partition->log_name(), *positions);
@@ -106,13 +82,11 @@ std::vector<std::unique_ptr<Log>> DirectoryReturns::Renew(
   return logs;
 }
 
-void DirectoryReturns::Advance(const std::weak_ptr<Attempt>& weak,
-                               const std::vector<std::string>* entries) {
-  const std::shared_ptr<Attempt> attempt = weak.lock();
-  LogDirectory* const directory = attempt->directory;
+void DirectoryReturns::Advance(const Attempt& attempt, const std::vector<std::string>* entries) {
+  LogDirectory* const directory = attempt.directory;
   const auto replicas = IdleReplicasIn(*directory);
   if (!directory->may_return()) return Cancel(directory);
-  if (!replicas) return AdvanceLater(weak, kReturnPause);
+  if (!replicas) return AdvanceLater(attempt, kReturnPause);
   if (entries != nullptr) {
     Cancel(directory);
     env_.shared->logs->TakeBack(directory, *entries);
@@ -120,22 +94,21 @@ void DirectoryReturns::Advance(const std::weak_ptr<Attempt>& weak,
     QCHECK(were_closed);
     return env_.on_returned(directory->path());
   }
-  std::vector<std::shared_ptr<Partition>> open = *replicas;
+  std::vector<Partition*> open = *replicas;
   std::erase_if(open, [](const auto& one) { return one->log() == nullptr; });
-  directory->RunThen(
+  directory->Submit(
+      DiskJob::kLog,
       [files = env_.shared->logs->file_system(), path = directory->path(),
        wal = directory->wal().writer(), is_unrecovered = directory->is_unrecovered(),
        logs = Renew(open, directory)]() mutable {
         return CloseAndList(files, path, std::move(logs), *wal, is_unrecovered);
       },
-      [this, weak, directory](Entries found) {
+      [this, &attempt, watch = attempt.guard.watch(),
+       directory](const absl::StatusOr<std::vector<std::string>>& found) {
         if (IsDiskError(found.status())) directory->Fail(found.status());
-        if (!found.ok())
-          return AdvanceLater(weak, directory->awaits_replay() ? kFailedReturnPause : kReturnPause);
-        // This job counts until it has returned.
-        env_.shared->loop->Post([this, weak, listed = *std::move(found)] {
-          if (!weak.expired()) Advance(weak, &listed);
-        });
+        if (watch.gone()) return;
+        if (found.ok()) return Advance(attempt, &*found);
+        AdvanceLater(attempt, directory->awaits_replay() ? kFailedReturnPause : kReturnPause);
       });
 }
 

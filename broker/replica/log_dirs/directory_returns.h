@@ -22,6 +22,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "base/guard.h"
 #include "base/ids.h"
 #include "broker/replica/partition/partition.h"
 
@@ -33,8 +34,8 @@ class DirectoryReturns {
   // All pointers outlive this.
   struct Env {
     PartitionEnv* shared = nullptr;
-    // Whether all partitions have the state of one image.
-    std::function<bool()> is_settled;
+    // Whether all partitions have the state of one image, and none that has left uses the disk.
+    std::function<bool(const LogDirectory&)> is_settled;
     // Replaces a retired replica by a new one, which tries to open its log.
     std::function<void(const TopicPartition&)> renew;
     std::function<void(const std::string& directory)> on_returned;
@@ -45,29 +46,27 @@ class DirectoryReturns {
   void Begin(LogDirectory* directory);
   // It hangs again.
   void Cancel(const LogDirectory* directory) { attempts_.erase(directory->path()); }
-  // `partition` has left the broker, and a job that hangs may still use its log.
-  void NoteDeparture(const std::shared_ptr<Partition>& partition);
   void Stop() { attempts_.clear(); }
 
  private:
+  // One try to use a directory again. Its tasks end with it.
   struct Attempt {
-    LogDirectory* directory = nullptr;
+    explicit Attempt(LogDirectory* returning) : directory(returning) {}
+    LogDirectory* directory;
+    Guard guard;
   };
-  using Entries = absl::StatusOr<std::vector<std::string>>;
 
   // `entries`: those of the directory, if they were read just now.
-  void Advance(const std::weak_ptr<Attempt>& weak, const std::vector<std::string>* entries);
-  void AdvanceLater(const std::weak_ptr<Attempt>& weak, Micros pause);
+  void Advance(const Attempt& attempt, const std::vector<std::string>* entries);
+  void AdvanceLater(const Attempt& attempt, Micros pause);
   // The replicas in `directory`; nullopt while it is too early to replace them.
-  std::optional<std::vector<std::shared_ptr<Partition>>> IdleReplicasIn(
-      const LogDirectory& directory);
+  std::optional<std::vector<Partition*>> IdleReplicasIn(const LogDirectory& directory);
   // Returns the logs that were open.
-  std::vector<std::unique_ptr<Log>> Renew(const std::vector<std::shared_ptr<Partition>>& replicas,
+  std::vector<std::unique_ptr<Log>> Renew(const std::vector<Partition*>& replicas,
                                           LogDirectory* directory) const;
 
   const Env env_;
-  std::map<std::string, std::shared_ptr<Attempt>> attempts_;  // their only owner
-  std::vector<std::shared_ptr<Partition>> departed_;
+  std::map<std::string, Attempt> attempts_;
 };
 
 }  // namespace quorate

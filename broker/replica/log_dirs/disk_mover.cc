@@ -27,17 +27,19 @@ constexpr Micros kWishFor = std::chrono::hours(1);
 void DiskMover::Resume() {
   for (const LogMover::Unfinished& found : env_.logs->mover().UnfinishedMoves()) {
     const bool is_here = env_.partitions->contains(found.partition);
-    chores_.emplace_back([copy = LogCopy(env_.file_system, "", found.path, Uuid()),
-                          wholly = !IsNamed(found.partition, found.directory)]() mutable {
-      return copy.Discard(wholly);
-    });
+    chores_.push_back({found.directory, "",
+                       [copy = LogCopy(env_.file_system, "", found.path, Uuid()),
+                        wholly = !IsNamed(found.partition, found.directory)]() mutable {
+                         return copy.Discard(wholly);
+                       }});
     if (is_here && found.is_wanted) Ask(found.partition, found.directory);
   }
   Advance();
 }
 
-void DiskMover::OnDirectoryReturned(const std::string& directory) {
-  for (auto& chore : std::exchange(postponed_[directory], {})) chores_.push_back(std::move(chore));
+void DiskMover::OnDirectoryReturned() {
+  chores_.insert(chores_.begin(), postponed_.begin(), postponed_.end());
+  postponed_.clear();
   Advance();
 }
 
@@ -55,7 +57,7 @@ const DiskMove* DiskMover::Find(const TopicPartition& partition) const {
 
 bool DiskMover::IsNamed(const TopicPartition& id, const std::string& directory) const {
   const auto found = env_.partitions->find(id);
-  return found != env_.partitions->end() && found->second->state().DirectoryOf(env_.broker) ==
+  return found != env_.partitions->end() && found->second->metadata().DirectoryOf(env_.broker) ==
                                                 env_.logs->directories().IdOf(directory);
 }
 
@@ -83,17 +85,9 @@ bool DiskMover::TakeWish(const TopicPartition& id, const std::string& directory)
       directory + "/" + MovingDirectoryName(id, env_.logs->directories().IdOf(move->from)),
       id.topic_id);
   move->on_end = guard_.Wrap([this] { Advance(); });
-  chores_.emplace_back([copy = move->copy] { return copy->Begin(); });
-  moves_[id] = {std::move(move), found->second};
+  chores_.push_back({move->to, move->from, [copy = move->copy] { return copy->Begin(); }});
+  moves_[id] = {std::move(move), found->second->ref()};
   return true;
-}
-
-void DiskMover::AdvanceAfter(Micros pause) {
-  if (pause > Micros(0) && std::exchange(looks_again_, true)) return;
-  env_.loop->RunAfter(pause, guard_.Wrap([this, pause] {
-    if (pause > Micros(0)) looks_again_ = false;
-    Advance();
-  }));
 }
 
 void DiskMover::Advance() {
@@ -108,28 +102,38 @@ void DiskMover::Advance() {
     } else if (phase == Phase::kCaughtUp) {
       if (env_.loop->Now() < caught_up_until_) return AdvanceAfter(kLook);
       entry.move->phase = Phase::kCopying;
-      entry.partition.lock()->lifecycle().SetDiskMove(entry.move);
+      entry.partition.get()->lifecycle().SetDiskMove(entry.move);
     }
   }
   TakeWishes();
-  if (chores_.empty() && ChooseCurrent()) return Copy(*current_, env_.partitions->at(*current_));
+  if (chores_.empty() && ChooseCurrent()) return Copy(*current_, *env_.partitions->at(*current_));
   if (chores_.empty()) {
     if (!moves_.empty() || !wishes_.empty()) AdvanceAfter(kLook);
     return;
   }
+  RunChore();
+}
+
+void DiskMover::RunChore() {
   is_busy_ = true;
-  env_.pool->RunThen(env_.loop, std::move(chores_.front()),
-                     guard_.Wrap([this](const absl::Status& status) {
-                       if (!status.ok()) LOG(WARNING) << "reassignment between disks: " << status;
-                       is_busy_ = false;
-                       Advance();
-                     }));
+  const Chore chore = chores_.front();
   chores_.pop_front();
+  LogDirectories& directories = env_.logs->directories();
+  directories.ByPath(chore.to)->Submit(DiskJob::kCommon, chore.run,
+                                       guard_.Wrap([this, chore](const absl::Status& status) {
+                                         // A job that hangs may still use the copy.
+                                         if (IsHang(status)) postponed_.push_back(chore);
+                                         if (!status.ok())
+                                           LOG(WARNING) << "reassignment between disks: " << status;
+                                         is_busy_ = false;
+                                         Advance();
+                                       }),
+                                       directories.ByPath(chore.from));
 }
 
 absl::Status DiskMover::Obstacle(const TopicPartition& id, const Entry& entry) const {
   const auto found = env_.partitions->find(id);
-  if (found == env_.partitions->end() || found->second != entry.partition.lock()) {
+  if (found == env_.partitions->end() || found->second.get() != entry.partition.get()) {
     return absl::AbortedError("the replica has left this broker");
   }
   const Partition& partition = *found->second;
@@ -150,16 +154,16 @@ bool DiskMover::ChooseCurrent() {
     const Entry entry = (it++)->second;
     if (const absl::Status obstacle = Obstacle(id, entry); !obstacle.ok()) {
       End(id, obstacle);
-    } else if (entry.partition.lock()->lifecycle().CanBeCopied()) {
+    } else if (entry.partition.get()->lifecycle().CanBeCopied()) {
       current_ = id;
-      entry.partition.lock()->lifecycle().SetDiskMove(entry.move);
+      entry.partition.get()->lifecycle().SetDiskMove(entry.move);
       return chores_.empty();
     }
   }
   return false;
 }
 
-void DiskMover::Copy(const TopicPartition& id, const std::shared_ptr<Partition>& partition) {
+void DiskMover::Copy(const TopicPartition& id, const Partition& partition) {
   is_busy_ = true;
   if (!throttle_.is_free()) {
     return throttle_.WhenFree(guard_.Wrap([this] {
@@ -171,11 +175,10 @@ void DiskMover::Copy(const TopicPartition& id, const std::shared_ptr<Partition>&
   int64_t most =
       throttle_.limits() ? std::min<int64_t>(throttle_.portion(), kStepBytes) : kStepBytes;
   if (BUGGIFY("broker.copy_in_small_steps", 0.8)) most = 1000;
-  env_.pool->RunThen(
-      env_.loop,
+  env_.logs->directories().ByPath(move->to)->Submit(
+      DiskJob::kCommon,
       [copy = move->copy, to = move->to, most, nearly_full = env_.nearly_full,
-       segments = partition->log()->SegmentSizes(),
-       flushed = partition->log()->flushed_end_offset(),
+       segments = partition.log()->SegmentSizes(), flushed = partition.log()->flushed_end_offset(),
        changed_from = std::exchange(move->changed_from,
                                     Offset(INT64_MAX))]() -> absl::StatusOr<LogCopy::Progress> {
         if (nearly_full && nearly_full(to)) {
@@ -189,7 +192,8 @@ void DiskMover::Copy(const TopicPartition& id, const std::shared_ptr<Partition>&
         if (step.ok()) throttle_.Pay(step->copied);
         if (Find(id) == move.get()) OnCopied(id, step.status(), step.ok() ? step->left : -1);
         Advance();
-      }));
+      }),
+      partition.handle().directory());
 }
 
 void DiskMover::OnCopied(const TopicPartition& id, const absl::Status& status, int64_t left_bytes) {
@@ -198,29 +202,27 @@ void DiskMover::OnCopied(const TopicPartition& id, const absl::Status& status, i
   const Entry& entry = moves_.at(id);
   entry.move->left_bytes = left_bytes;
   if (left_bytes > 0 || !Obstacle(id, entry).ok() ||
-      !entry.partition.lock()->lifecycle().CanBeCopied())
+      !entry.partition.get()->lifecycle().CanBeCopied())
     return;
   entry.move->phase = Phase::kCaughtUp;
   entry.move->has_caught_up = true;
   caught_up_until_ = env_.loop->Now() + kCaughtUpFor;
-  entry.partition.lock()->lifecycle().SetDiskMove(entry.move);
+  entry.partition.get()->lifecycle().SetDiskMove(entry.move);
 }
 
 void DiskMover::End(const TopicPartition& id, const absl::Status& outcome) {
   const Entry entry = moves_.at(id);
   const DiskMove& move = *entry.move;
-  const std::shared_ptr<Partition> partition = entry.partition.lock();
+  Partition* const partition = entry.partition.get();
   const std::string name = partition ? partition->log_name().DirectoryName() : move.copy->to();
   if (outcome.ok()) {
     LOG(INFO) << name << ": moved from " << move.from << " to " << move.to;
   } else {
     LOG(WARNING) << name << ": is not moved to " << move.to << ": " << outcome.message();
     // The empty directory tells the next start that the log did not arrive.
-    // A job that hangs may still use the copy, which is then discarded when its directory returns.
-    auto& queue = env_.logs->directories().ByPath(move.to)->hangs() ? postponed_[move.to] : chores_;
-    queue.emplace_back([copy = move.copy, wholly = !move.has_caught_up && !IsNamed(id, move.to)] {
-      return copy->Discard(wholly);
-    });
+    const bool wholly = !move.has_caught_up && !IsNamed(id, move.to);
+    chores_.push_back(
+        {move.to, move.from, [copy = move.copy, wholly] { return copy->Discard(wholly); }});
   }
   if (current_ == id) {
     if (partition != nullptr) partition->lifecycle().SetDiskMove(nullptr);

@@ -23,6 +23,7 @@
 #include "broker/replica/follower/throttle.h"
 #include "broker/replica/log_dirs/disk_move.h"
 #include "broker/replica/partition/partition_env.h"
+#include "broker/replica/timer.h"
 #include "metadata/metadata_image.h"
 
 namespace quorate {
@@ -30,15 +31,15 @@ namespace quorate {
 class DiskMover {
  public:
   // `env` outlives this object. It has its loop now, and is filled before the first call.
-  explicit DiskMover(const PartitionEnv& env) : env_(env), throttle_(env.loop) {}
+  explicit DiskMover(const PartitionEnv& env) : env_(env), throttle_(env.loop), timer_(env.loop) {}
 
   // replica.alter.log.dirs.io.max.bytes.per.second
   void SetRate(int64_t rate) { throttle_.SetRate(rate); }
 
   // Goes on with the moves of the last process. Call it once, when the partitions are known.
   void Resume();
-  // Discards the copies that were given up while it hung.
-  void OnDirectoryReturned(const std::string& directory);
+  // Discards the copies that were given up while a directory hung.
+  void OnDirectoryReturned();
   // The replica shall be in `directory`. That replaces an earlier wish, so the directory in which
   // the replica is cancels a move. A replica that is not on this broker is awaited for an hour.
   // REQUIRES: `directory` is a log directory with an id.
@@ -54,7 +55,13 @@ class DiskMover {
  private:
   struct Entry {
     std::shared_ptr<DiskMove> move;
-    std::weak_ptr<Partition> partition;
+    PartitionRef partition;
+  };
+  // Begins or discards a copy.
+  struct Chore {
+    std::string to;
+    std::string from;  // empty: no step of the copying can be running
+    std::function<absl::Status()> run;
   };
   struct Wish {
     std::string directory;
@@ -63,14 +70,17 @@ class DiskMover {
 
   // Does what is due, unless the pool is at work for this object.
   void Advance();
-  void AdvanceAfter(Micros pause);
+  void AdvanceAfter(Micros pause) {
+    timer_.RunAfter(pause, [this] { Advance(); });
+  }
   // False if the wish has to wait.
   bool TakeWish(const TopicPartition& id, const std::string& directory);
+  void RunChore();
   // Why the move cannot go on; OK if it can.
   absl::Status Obstacle(const TopicPartition& id, const Entry& entry) const;
   // Makes `current_` a move whose log can be copied; false if there is none.
   bool ChooseCurrent();
-  void Copy(const TopicPartition& id, const std::shared_ptr<Partition>& partition);
+  void Copy(const TopicPartition& id, const Partition& partition);
   void OnCopied(const TopicPartition& id, const absl::Status& status, int64_t left_bytes);
   // Removes the entry, and unless `outcome` is OK the copy.
   void End(const TopicPartition& id, const absl::Status& outcome);
@@ -79,14 +89,14 @@ class DiskMover {
 
   const PartitionEnv& env_;
   Throttle throttle_;
+  Timer timer_;
   std::map<TopicPartition, Wish> wishes_;
   std::map<TopicPartition, Entry> moves_;
   std::optional<TopicPartition> current_;
-  MonoTime caught_up_until_;                            // then the current move returns to kCopying
-  std::deque<std::function<absl::Status()>> chores_;    // for the pool, before the next step
-  std::map<std::string, decltype(chores_)> postponed_;  // by the directory that hangs
-  bool is_busy_ = false;                                // the pool or the throttle will call
-  bool looks_again_ = false;
+  MonoTime caught_up_until_;     // then the current move returns to kCopying
+  std::deque<Chore> chores_;     // for the pool, before the next step
+  std::deque<Chore> postponed_;  // one of their directories hangs
+  bool is_busy_ = false;         // the pool or the throttle will call
   bool stopped_ = false;
   Guard guard_;
 };

@@ -231,7 +231,8 @@ TEST(DiskMoverTest, AReplicaStaysInUseWheneverItsTargetHangsAndMovesAfterItsRetu
     // From the change of the metadata until the log is the target's.
     w.files.set_hook([&](Op, const std::string& path) {
       const Partition& partition = *w.cluster.partition(1, w.id);
-      if (path.starts_with("/b") && partition.seat().job() == LogSeat::Job::kMove && left-- == 0) {
+      if (path.starts_with("/b") && partition.handle().job() == LogHandle::Job::kMove &&
+          left-- == 0) {
         has_hung = true;
         w.cluster.loop().Post([&w] {
           w.cluster.replicas(1).directories().OnHangs("/b", absl::UnavailableError("it hangs"));

@@ -123,7 +123,7 @@ class DirectoryCloser : public std::enable_shared_from_this<DirectoryCloser> {
       LOG_IF(WARNING, !marked.ok()) << path_ << ": no clean end: " << marked;
       logs_.clear();
     };
-    OnPool(mark, std::move(done_));
+    OnPool(mark, [this] { End(); });
   }
 
   absl::Status WriteMark() {
@@ -148,18 +148,26 @@ class DirectoryCloser : public std::enable_shared_from_this<DirectoryCloser> {
   }
 
   void OnPool(Task work, Task then) {
-    directory_->RunThen(
+    directory_->Submit(
+        DiskJob::kFiles,
         [self = shared_from_this(), work = std::move(work)]() mutable {
           work();
-          return true;
+          return absl::OkStatus();
         },
-        [self = shared_from_this(), then = std::move(then)](bool) mutable { then(); });
+        [this, self = shared_from_this(), then = std::move(then)](const absl::Status& ran) mutable {
+          ran.ok() ? then() : End();
+        });
+  }
+
+  // Each job of a phase calls it if the directory hangs.
+  void End() {
+    if (done_) std::exchange(done_, nullptr)();
   }
 
   // Closing a log mostly waits for the disk, which serves several at once.
   void ForEachLog(Step step, Phase next) {
     QCHECK_EQ(running_, size_t{0});
-    const auto jobs = running_ = static_cast<size_t>(directory_->pool()->width());
+    const auto jobs = running_ = static_cast<size_t>(directory_->jobs().width());
     for (size_t job = 0; job < jobs; ++job) {
       const auto share = [this, step, job, jobs] {
         for (size_t i = job; i < logs_.size(); i += jobs) step(logs_[i]);
@@ -199,11 +207,9 @@ void CloseLogs(LogPlaces& places, std::vector<LogToClose> logs, bool clean, Brok
   for (const auto& directory : places.directories) {
     if (!clean || directory->hangs()) continue;
     ++waiting->first;
-    const auto closed =
-        directory->hang_waiters().Add([count_down](bool) { count_down(); }, +[] { return false; });
     std::make_shared<DirectoryCloser>(places, directory.get(), epoch,
                                       std::move(by_directory[directory.get()]))
-        ->Start([closed] { closed(true); });
+        ->Start(count_down);
   }
   places.env.loop->Post(places.guard.Wrap(count_down));
 }

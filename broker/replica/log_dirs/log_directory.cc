@@ -62,28 +62,13 @@ LogDirectory::LogDirectory(const LogDirsEnv& env, Owner* owner, std::string path
               static_cast<int64_t>(count)),
       wal_(env.loop, this,
            std::make_shared<WalWriter>(env.file_system, path_,
-                                       env.random != nullptr ? env.random->Next() : 0)) {
-  if (count == 1) return;
-  pool_share_.emplace(env.pool, count + 1);  // one part is for work that has no directory
-  if (env.read_pool != nullptr) read_share_.emplace(env.read_pool, count);
-}
-
-BlockingPool* LogDirectory::read_pool() {
-  if (read_share_) return &*read_share_;
-  return env_.read_pool != nullptr ? env_.read_pool : pool();
-}
-
-void LogDirectory::EndJob() {
-  QCHECK_GT(jobs_, 0);
-  --jobs_;
-  owner_->OnJobEnded();
-}
+                                       env.random != nullptr ? env.random->Next() : 0)),
+      jobs_(env, count, [this](const absl::Status& why) { Fail(why); }) {}
 
 void LogDirectory::Hang(const absl::Status& why) {
-  StopUsing(why);
+  StopUsing(why);  // first, so that the replicas are offline before their jobs complete
   health_ = Health::kHanging;
-  hang_waiters_.Release();
-  owner_->OnJobEnded();
+  jobs_.Hang();
 }
 
 LogDirectory::Loaded LogDirectory::Load(const std::vector<std::string>& names) {
@@ -140,6 +125,7 @@ void LogDirectory::Return() {
   QCHECK(may_return());
   QCHECK(!has_jobs());
   health_ = Health::kWell;
+  jobs_.Resume();
   is_unrecovered_ = false;
   is_clean_ = false;
   const bool was_replayed = !std::exchange(replay_failure_, absl::OkStatus()).ok();
@@ -153,6 +139,7 @@ void LogDirectory::FailReplay(const absl::Status& why) {
   replay_failure_ = why;
   if (!absl::IsResourceExhausted(why)) return Fail(why);
   HangFromStart();
+  jobs_.Resume();  // Removals may free the space.
   LOG(ERROR) << why.message() << ". The partitions in " << path_
              << " are offline until another attempt succeeds, which needs no restart";
 }
@@ -211,28 +198,29 @@ void LogDirectory::StartWrite() {
     }
     return {written, nearly_full && nearly_full(path)};
   };
-  RunThen(std::move(write),
-          [this, waiters = std::exchange(after_next_write_, {})](const Written& written) mutable {
-            if (written.nearly_full) owner_->OnNearlyFull();
-            is_writing_ = false;
-            is_stale_ = !written.status.ok();
-            LOG_IF(WARNING, is_stale_) << path_ << ": checkpoints not written: " << written.status;
-            const Guard::Watch watch = guard_.watch();
-            for (Done& waiter : waiters) {
-              waiter(written.status);
-              if (watch.gone()) return;
-            }
-            if (!after_next_write_.empty() && !is_writing_) StartWrite();
-          });
+  Submit(DiskJob::kFiles, std::move(write),
+         [this, waiters = std::exchange(after_next_write_, {})](
+             const absl::StatusOr<Written>& written) mutable {
+           const absl::Status& status = written.ok() ? written->status : written.status();
+           if (written.ok() && written->nearly_full) owner_->OnNearlyFull();
+           is_writing_ = false;
+           is_stale_ = !status.ok();
+           LOG_IF(WARNING, is_stale_) << path_ << ": checkpoints not written: " << status;
+           for (Done& waiter : waiters) waiter(status);
+           if (!after_next_write_.empty() && !is_writing_) StartWrite();
+           owner_->OnCheckpointsWritten();
+         });
 }
 
 void LogDirectory::RemoveTree(const std::string& name) {
-  RunThen([files = env_.file_system, path = path_ + "/" + name] { return files->RemoveTree(path); },
-          [this, name](const absl::Status& removed) {
-            // After any other error the next start tries again.
-            if (!absl::IsResourceExhausted(removed) || is_closing_) return;
-            env_.loop->RunAfter(kRemoveAgain, guard_.Wrap([this, name] { RemoveTree(name); }));
-          });
+  Submit(
+      DiskJob::kFiles,
+      [files = env_.file_system, path = path_ + "/" + name] { return files->RemoveTree(path); },
+      [this, name](const absl::Status& removed) {
+        // After any other error the next start tries again.
+        if (!absl::IsResourceExhausted(removed) || is_closing_) return;
+        env_.loop->RunAfter(kRemoveAgain, guard_.Wrap([this, name] { RemoveTree(name); }));
+      });
 }
 
 }  // namespace quorate

@@ -9,7 +9,6 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
-#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -17,9 +16,8 @@
 #include "absl/functional/any_invocable.h"
 #include "absl/status/statusor.h"
 #include "base/guard.h"
-#include "base/pool_share.h"
 #include "broker/replica/log_dirs/checkpointed_offsets.h"
-#include "broker/replica/log_dirs/hang_waiters.h"
+#include "broker/replica/log_dirs/disk_jobs.h"
 #include "broker/replica/log_dirs/log_dirs_env.h"
 #include "broker/replica/log_dirs/write_queue.h"
 #include "broker/replica/wal/write_ahead_log.h"
@@ -38,8 +36,7 @@ class LogDirectory {
     // Whether checkpoint writes are to look at the free space, and report a shortage.
     virtual bool WatchesSpace() const = 0;
     virtual void OnNearlyFull() = 0;
-    // A job of RunThen has ended.
-    virtual void OnJobEnded() = 0;
+    virtual void OnCheckpointsWritten() = 0;
 
    protected:
     ~Owner() = default;
@@ -74,15 +71,14 @@ class LogDirectory {
   // From now on the directory is not used: no log opens here, and no checkpoint is written.
   void Fail(const absl::Status& why);
   bool has_failed() const { return health_ != Health::kWell; }
-  // Fails it, because its disk does not respond. Nothing may wait for its jobs from now on.
+  // Fails it, because its disk does not respond, and ends the wait for its jobs (DiskJobs).
   void Hang(const absl::Status& why);
-  // For operations that hold up work on other directories, such as those that have a name's queue.
-  HangWaiters& hang_waiters() { return hang_waiters_; }
   bool hangs() const { return health_ == Health::kHanging; }
   // The same before Load, which then only reads. Nobody is told.
   void HangFromStart() {
     health_ = Health::kHanging;
     is_unrecovered_ = true;
+    jobs_.Hang();
   }
   // The start could not replay the write-ahead log. If space or file descriptors were short, the
   // directory counts as hanging from the start, and may return. Otherwise it fails.
@@ -118,26 +114,14 @@ class LogDirectory {
 
   WriteQueue& writes() { return writes_; }
   WriteAheadLog& wal() { return wal_; }
-  // Its parts of the pools, so that a stalled disk leaves threads to the others.
-  BlockingPool* pool() { return pool_share_ ? &*pool_share_ : env_.pool; }
-  BlockingPool* read_pool();
-  // Counts a job until the returned function, which calls `done`, has run on the loop.
-  template <typename Then>
-  auto AsJob(Then done) {
-    ++jobs_;
-    return [this, watch = guard_.watch(), done = std::move(done)](auto result) mutable {
-      // The broker has closed its other directories without waiting for this one.
-      if (watch.gone() || (hangs() && is_closing_)) return;
-      done(std::move(result));
-      if (!watch.gone()) EndJob();
-    };
+  DiskJobs& jobs() { return jobs_; }
+  // See DiskJobs::Submit.
+  template <typename Work, typename Done>
+  void Submit(DiskJob kind, Work work, Done done, LogDirectory* other = nullptr) {
+    jobs_.Submit(kind, std::move(work), std::move(done),
+                 other == nullptr ? nullptr : &other->jobs_);
   }
-  // Runs `work()` on pool(), and then `done(result)` on the loop, unless this is gone.
-  template <typename Work, typename Then>
-  void RunThen(Work work, Then done) {
-    pool()->RunThen(env_.loop, std::move(work), AsJob(std::move(done)));
-  }
-  bool has_jobs() const { return jobs_ > 0; }
+  bool has_jobs() const { return !jobs_.empty(); }
   // Of a log that has left its place. Tries again while resources are short.
   void RemoveTree(const std::string& name);
   // The broker stops: nothing is tried again.
@@ -147,7 +131,6 @@ class LogDirectory {
  private:
   enum class Health : uint8_t { kWell, kFailed, kHanging };
 
-  void EndJob();
   void StopUsing(const absl::Status& why);
   BrokerEpoch ClaimCleanMark(const OffsetCheckpointFile::Offsets& recovery_points,
                              const OffsetCheckpointFile::Offsets& log_starts);
@@ -172,10 +155,7 @@ class LogDirectory {
   std::vector<Done> after_next_write_;
   WriteQueue writes_;
   WriteAheadLog wal_;
-  std::optional<PoolShare> pool_share_;  // with several directories
-  std::optional<PoolShare> read_share_;
-  int64_t jobs_ = 0;
-  HangWaiters hang_waiters_;
+  DiskJobs jobs_;
   Guard guard_;
 };
 

@@ -16,13 +16,8 @@ LogManager::LogManager(LogDirsEnv env, const std::vector<std::string>& directori
       checkpoints_(places_, checkpoint_interval, [this] { restorable_.WatchSpace(); }) {}
 
 bool LogManager::idle() const {
-  const LogDirectories& all = places_.directories;
-  if (std::ranges::none_of(all, &LogDirectory::hangs)) {
-    return places_.names.empty() && std::ranges::none_of(all, &LogDirectory::is_writing);
-  }
-  // Some operations will never finish.
-  return std::ranges::none_of(all,
-                              [](const auto& one) { return !one->hangs() && one->has_jobs(); });
+  return places_.names.empty() &&
+         std::ranges::none_of(places_.directories, &LogDirectory::is_writing);
 }
 
 void LogManager::CloseAll(std::vector<LogToClose> logs, bool clean, BrokerEpoch epoch, Task done) {

@@ -59,7 +59,7 @@ class LogManager final : public LogDirectory::Owner {
   LogDirectory* DirectoryOf(const LogName& name) const {
     return places_.catalogue.DirectoryOf(name.DirectoryName());
   }
-  // True if no removal, opening or checkpoint write is in progress, except in a hanging directory.
+  // True if no removal, opening or checkpoint write is in progress.
   bool idle() const;
   FileSystem* file_system() const { return places_.env.file_system; }
   int64_t stray_count() const { return places_.strays; }
@@ -68,7 +68,7 @@ class LogManager final : public LogDirectory::Owner {
   // LogDirectory::Owner
   bool WatchesSpace() const override { return !restorable_.empty(); }
   void OnNearlyFull() override { restorable_.AskForSpace(); }
-  void OnJobEnded() override { MaybeClose(); }
+  void OnCheckpointsWritten() override { MaybeClose(); }
 
   void MaybeClose();
 

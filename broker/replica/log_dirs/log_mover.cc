@@ -1,6 +1,5 @@
 #include "broker/replica/log_dirs/log_mover.h"
 
-#include <atomic>
 #include <utility>
 
 #include "base/check.h"
@@ -8,17 +7,9 @@
 #include "base/fault_point.h"
 #include "base/status_macros.h"
 #include "broker/replica/log_dirs/kept_logs.h"
-#include "storage/damage.h"
 #include "storage/log_copy.h"
 
 namespace quorate {
-namespace {
-
-constexpr Micros kSyncAgain = Millis(200);
-
-absl::Status TargetHangs() { return absl::UnavailableError("that directory hangs"); }
-
-}  // namespace
 
 // One move.
 struct LogMover::Moving {
@@ -29,22 +20,27 @@ struct LogMover::Moving {
     return result;
   }
 
-  // Everything up to the new name, on the new directory's pool. BLOCKS.
-  absl::Status Rename(FileSystem* files) {
-    const std::string path = step.directory + "/" + name.DirectoryName();
-    if (files->Exists(path)) return absl::AlreadyExistsError(path + " is in the way");
+  // Everything but the new name. It uses both disks. BLOCKS.
+  absl::Status CompleteCopy(FileSystem* files) {
+    if (files->Exists(Path())) return absl::AlreadyExistsError(Path() + " is in the way");
     if (step.changed_from != Offset(INT64_MAX)) step.copy->Forget(step.changed_from);
     Q_RETURN_IF_ERROR(step.copy->Finish());
     Q_RETURN_IF_ERROR(WriteKeptPositions(files, step.copy->to(),
                                          {step.high_watermark, log_start, /*was_deleted=*/false}));
-    Q_RETURN_IF_ERROR(note());
-    FAILPOINT("broker.before_new_disk");
-    // The log may have grown while this job hung.
-    if (*is_over) return TargetHangs();
-    Q_RETURN_IF_ERROR(files->Rename(step.copy->to(), path));
-    is_renamed = true;
-    return absl::OkStatus();
+    return note();
   }
+
+  // On the new directory's pool. BLOCKS.
+  absl::Status Rename(FileSystem* files) {
+    if (!is_renamed) {
+      FAILPOINT("broker.before_new_disk");
+      Q_RETURN_IF_ERROR(files->Rename(step.copy->to(), Path()));
+      is_renamed = true;
+    }
+    return files->SyncDirectory(step.directory);
+  }
+
+  std::string Path() const { return step.directory + "/" + name.DirectoryName(); }
 
   LogName name;
   std::unique_ptr<Log> log;
@@ -53,9 +49,8 @@ struct LogMover::Moving {
   std::function<absl::Status()> note;  // of the new directory
   absl::Status closed = {};
   Offset log_start{0};
-  bool is_renamed = false;  // only for the pool
+  bool is_renamed = false;  // by the pool
   absl::Status status = {};
-  std::unique_ptr<std::atomic<bool>> is_over = std::make_unique<std::atomic<bool>>(false);
 };
 
 void LogMover::Move(const LogName& name, std::unique_ptr<Log> log, LastStep step,
@@ -69,54 +64,55 @@ void LogMover::Move(const LogName& name, std::unique_ptr<Log> log, LastStep step
   places_.names.Run(name.DirectoryName(), [this, move, to] {
     LogDirectory* const from = places_.catalogue.DirectoryOf(move->name.DirectoryName());
     QCHECK(from != nullptr);
-    from->RunThen([move] { return move->Close(); },
-                  [this, move, to](const absl::Status& closed) {
-                    move->closed = closed;
-                    // Without space for its indexes the log is recovered where it is opened.
-                    if (!closed.ok() && !absl::IsResourceExhausted(closed))
-                      return OnMoved(move, {closed});
-                    Prepare(move, to);
-                  });
+    from->Submit(
+        DiskJob::kFiles, [move] { return move->Close(); },
+        [this, move, to](const absl::Status& closed) {
+          move->closed = closed;
+          // Without space for its indexes the log is recovered where it is opened.
+          if (!closed.ok() && !absl::IsResourceExhausted(closed)) return OnMoved(move, {closed});
+          Prepare(move, to);
+        });
   });
 }
 
 void LogMover::Prepare(const std::shared_ptr<Moving>& move, LogDirectory* to) {
   if (to->has_failed()) return OnMoved(move, {absl::UnavailableError(to->path() + " has failed")});
-  if (!to->offsets().Names(move->name) && !to->may_be_stale()) return Run(move, to);
+  if (!to->offsets().Names(move->name) && !to->may_be_stale()) return CompleteCopy(move, to);
   to->offsets().Forget(move->name);
-  const auto then = [this, move, to](const absl::Status& written) {
-    written.ok() ? Run(move, to) : OnMoved(move, {written});
-  };
-  to->WriteCheckpoints(to->hang_waiters().Add(then, &TargetHangs));
+  to->WriteCheckpoints([this, move, to](const absl::Status& written) {
+    written.ok() ? CompleteCopy(move, to) : OnMoved(move, {written});
+  });
 }
 
-void LogMover::Run(const std::shared_ptr<Moving>& move, LogDirectory* to) {
-  if (to->hangs()) return OnMoved(move, {TargetHangs()});
-  const auto then = [this, move, to](const Outcome& outcome) {
-    if (!outcome.has_arrived || !absl::IsResourceExhausted(outcome.status))
-      return OnMoved(move, outcome);
-    places_.env.loop->RunAfter(kSyncAgain, places_.guard.Wrap([this, move, to] { Run(move, to); }));
-  };
-  to->RunThen(
-      [move, files = places_.env.file_system] {
-        absl::Status status = move->is_renamed ? absl::OkStatus() : move->Rename(files);
-        if (status.ok()) status = files->SyncDirectory(move->step.directory);
-        return Outcome{status, move->is_renamed};
+void LogMover::CompleteCopy(const std::shared_ptr<Moving>& move, LogDirectory* to) {
+  to->Submit(
+      DiskJob::kCommon,
+      [move, files = places_.env.file_system] { return move->CompleteCopy(files); },
+      [this, move, to](const absl::Status& copied) {
+        copied.ok() ? Rename(move, to) : OnMoved(move, {copied});
       },
-      to->hang_waiters().Add(
-          then, +[] { return Outcome{TargetHangs()}; }));
+      places_.catalogue.DirectoryOf(move->name.DirectoryName()));
+}
+
+void LogMover::Rename(const std::shared_ptr<Moving>& move, LogDirectory* to) {
+  to->Submit(
+      DiskJob::kFiles, [move, files = places_.env.file_system] { return move->Rename(files); },
+      [this, move, to](const absl::Status& status) {
+        const bool has_arrived = !IsHang(status) && move->is_renamed;
+        if (!has_arrived || !absl::IsResourceExhausted(status))
+          return OnMoved(move, {status, has_arrived});
+        places_.env.loop->RunAfter(kShortageRetry,
+                                   places_.guard.Wrap([this, move, to] { Rename(move, to); }));
+      });
 }
 
 void LogMover::OnMoved(const std::shared_ptr<Moving>& move, const Outcome& outcome) {
   move->status = outcome.status;
-  *move->is_over = true;
   LogDirectory* const from = places_.catalogue.DirectoryOf(move->name.DirectoryName());
   QCHECK(from != nullptr);
   if (!outcome.has_arrived) {
     from->offsets().Raise(move->name, move->step.high_watermark, move->log_start);
-    if (!move->closed.ok() && !absl::IsResourceExhausted(move->closed) && !IsDamage(move->closed)) {
-      from->Fail(move->closed);
-    }
+    if (IsDiskError(move->closed)) from->Fail(move->closed);
     return Finish(*move, from, from, absl::OkStatus());
   }
   LogDirectory* const to = places_.directories.ByPath(move->step.directory);

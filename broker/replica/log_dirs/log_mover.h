@@ -58,8 +58,9 @@ class LogMover {
   };
   // Makes sure that the checkpoints of `to` do not name the log.
   void Prepare(const std::shared_ptr<Moving>& move, LogDirectory* to);
-  // Runs the next part of a move on the pool.
-  void Run(const std::shared_ptr<Moving>& move, LogDirectory* to);
+  void CompleteCopy(const std::shared_ptr<Moving>& move, LogDirectory* to);
+  // Gives the copy the log's name, durably.
+  void Rename(const std::shared_ptr<Moving>& move, LogDirectory* to);
   void OnMoved(const std::shared_ptr<Moving>& move, const Outcome& outcome);
   // The log is in `to`. `removed`: whether it is gone from `from`.
   void Finish(Moving& move, LogDirectory* from, LogDirectory* to, const absl::Status& removed);

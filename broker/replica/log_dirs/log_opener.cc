@@ -163,21 +163,23 @@ void LogOpener::Start(Request request) {
   job.wal = directory->wal().writer();
   job.needs_files = superseding_.contains(directory_name);
   if (known == nullptr) job.listing = ListingOf(directory);
-  auto opened = [this, directory, is_clean, request = std::move(request)](Result result) mutable {
-    // A listing serves all slices of a large delta. Afterwards an operator may copy logs in.
-    if (QueueOf(directory).waiting() == 0) listings_.erase(directory);
-    // The next try must not take it for one that the clean mark covers.
-    if (!is_clean && !result.log.ok() && !result.in_the_way) directory->MarkUnclean();
-    OnOpened(std::move(request), directory, std::move(result));
-  };
-  const auto hung =
-      +[] { return Result{.log = absl::UnavailableError("its log directory hangs")}; };
-  QueueOf(directory).Add([job = std::move(job)]() mutable { return job.Run(); },
-                         directory->AsJob(directory->hang_waiters().Add(std::move(opened), hung)));
+  const auto slot = std::make_shared<std::optional<Result>>();
+  QueueOf(directory).Add([job = std::move(job), slot]() mutable { *slot = job.Run(); },
+                         [this, directory, is_clean, slot,
+                          request = std::move(request)](const absl::Status& ran) mutable {
+                           Result result = ran.ok() ? std::move(**slot) : Result{.log = ran};
+                           // A listing serves all slices of a large delta. Afterwards an operator
+                           // may copy logs in.
+                           if (QueueOf(directory).waiting() == 0) listings_.erase(directory);
+                           // The next try must not take it for one that the clean mark covers.
+                           if (!is_clean && !result.log.ok() && !result.in_the_way)
+                             directory->MarkUnclean();
+                           OnOpened(std::move(request), directory, std::move(result));
+                         });
 }
 
 OpenQueue& LogOpener::QueueOf(LogDirectory* directory) {
-  return queues_.try_emplace(directory, places_.env.loop, directory->pool()).first->second;
+  return queues_.try_emplace(directory, &directory->jobs()).first->second;
 }
 
 void LogOpener::SetAsideAndOpen(Request request) {
@@ -296,19 +298,20 @@ void LogOpener::OnFailed(const LogName& name, LogDirectory* directory, const Res
 void LogOpener::TakeBackPositions(const LogName& name, LogDirectory* directory,
                                   const KeptPositions& positions) {
   directory->offsets().Raise(name, positions.high_watermark, positions.log_start);
-  directory->WriteCheckpoints(
-      [this, directory, directory_name = name.DirectoryName()](const absl::Status& written) {
-        if (!written.ok()) return;
-        // Not while the log leaves again, with newer positions.
-        places_.names.Run(directory_name, [this, directory, directory_name] {
-          directory->RunThen(
-              [files = places_.env.file_system, path = directory->path() + "/" + directory_name] {
-                RemoveKeptPositions(files, path);
-                return true;
-              },
-              [this, directory_name](bool) { places_.names.Finish(directory_name); });
-        });
-      });
+  directory->WriteCheckpoints([this, directory,
+                               directory_name = name.DirectoryName()](const absl::Status& written) {
+    if (!written.ok()) return;
+    // Not while the log leaves again, with newer positions.
+    places_.names.Run(directory_name, [this, directory, directory_name] {
+      directory->Submit(
+          DiskJob::kFiles,
+          [files = places_.env.file_system, path = directory->path() + "/" + directory_name] {
+            RemoveKeptPositions(files, path);
+            return absl::OkStatus();
+          },
+          [this, directory_name](const absl::Status&) { places_.names.Finish(directory_name); });
+    });
+  });
 }
 
 Uuid LogOpener::DirectoryToOpen(const LogName& name, const Uuid& stated, MovedLogRule rule) {
@@ -358,14 +361,17 @@ void LogOpener::BringBack(const LogName& name) {
   // In another directory than the replica's, it has to reach the positions that it had there.
   places_.catalogue.Place(directory_name, stray.directory, CatalogueRecord::State::kOpen)
       .moved_in_as = name.topic_id;
-  places_.names.Run(directory_name, [this, directory_name, stray] {
-    stray.directory->RunThen(
+  places_.names.Run(directory_name, [this, directory_name, stray, id = name.id()] {
+    stray.directory->Submit(
+        DiskJob::kFiles,
         [files = places_.env.file_system, parent = stray.directory->path(), from = stray.name,
          directory_name] { return RenameIn(files, parent, from, directory_name); },
-        [this, directory_name, stray](const absl::Status& back) {
+        [this, directory_name, stray, id](const absl::Status& back) {
           LOG(WARNING) << directory_name << ": " << stray.name
                        << " is its log, and comes back: " << back;
           if (back.ok()) --places_.strays;
+          // A directory that returns from a hang does not look for quarantined logs.
+          if (IsHang(back)) places_.catalogue.Park(id, stray);
           places_.names.Finish(directory_name);
         });
   });

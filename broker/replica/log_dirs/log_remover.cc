@@ -13,7 +13,6 @@
 #include "broker/replica/log_dirs/copy_chooser.h"
 #include "broker/replica/log_dirs/kept_logs.h"
 #include "broker/replica/partition/partition_directory.h"
-#include "storage/damage.h"
 #include "storage/leader_epoch_cache.h"
 
 namespace quorate {
@@ -43,18 +42,21 @@ LeaderEpoch LastEpochIn(FileSystem* files, const std::string& path) {
 
 // The part of a departure that runs on the pool.
 struct LogRemover::Job {
-  Result Run() {
+  // ERRORS: the last flush has failed, so records may be lost.
+  absl::StatusOr<Result> Run() {
     Result result;
     const std::string directory_name = name.DirectoryName();
     const std::string path = parent + "/" + directory_name;
     const bool was_open = log != nullptr;
     if (was_open) {
-      result.closed = log->Close(fate != Fate::kRemove);
+      const absl::Status closed = log->Close(fate != Fate::kRemove);
+      result.is_closed = closed.ok();
       positions.log_start = std::max(positions.log_start, log->checkpointable_log_start());
       log.reset();
+      if (IsDiskError(closed)) return closed;
     }
     // A replay would create the log again.
-    const bool needs_sync = fate != Fate::kRemove && !(was_open && result.closed.ok());
+    const bool needs_sync = fate != Fate::kRemove && !(was_open && result.is_closed);
     result.status = wal->Void(directory_name, needs_sync);
     if (!result.status.ok() || !files->Exists(path)) return result;
     if (fate == Fate::kKeep) result.kept = name.topic_id;
@@ -144,14 +146,15 @@ void LogRemover::SetAsideUnassigned(const std::function<bool(const std::string&)
       LogDirectory* const directory = places_.catalogue.DirectoryOf(directory_name);
       if (name.topic_id.is_zero() || directory == nullptr)
         return LeaveForGood(name, Fate::kSetAside);
-      directory->RunThen(
+      directory->Submit(
+          DiskJob::kFiles,
           [files = places_.env.file_system, path = directory->path() + "/" + directory_name] {
             return std::pair(TopicIdIn(files, path), LastEpochIn(files, path));
           },
-          [this, name, whole_elsewhere](const std::pair<std::optional<Uuid>, LeaderEpoch>& found) {
+          [this, name, whole_elsewhere](const auto& found) {
             const bool is_spare =
-                found.first == name.topic_id &&
-                whole_elsewhere(name.topic, name.partition, found.second) == name.topic_id;
+                found.ok() && found->first == name.topic_id &&
+                whole_elsewhere(name.topic, name.partition, found->second) == name.topic_id;
             LeaveForGood(name, is_spare ? Fate::kRemove : Fate::kSetAside);
           });
     };
@@ -194,10 +197,8 @@ void LogRemover::Start(const LogName& name, Leaving leaving, LogDirectory::Done 
   places_.env.loop->AssertOnLoop();
   LogDirectory* const directory = places_.catalogue.DirectoryOf(name.DirectoryName());
   places_.catalogue.Unplace(name.DirectoryName());
-  // In a failed directory the next start finds it. The next log of this name begins where the
-  // metadata says.
-  if (directory == nullptr || directory->has_failed()) return then(absl::OkStatus());
-  then = directory->hang_waiters().Add(std::move(then), &absl::OkStatus);
+  if (directory == nullptr) return then(absl::OkStatus());
+  if (directory->has_failed()) return LeaveBehind(name, leaving.fate, std::move(then));
   const KeptPositions positions{leaving.high_watermark, Offset(0), /*was_deleted=*/true,
                                 directory->id()};
   const Fate fate = leaving.fate;
@@ -207,31 +208,36 @@ void LogRemover::Start(const LogName& name, Leaving leaving, LogDirectory::Done 
   job.stored = directory->offsets().Find(name.Key());
   job.wal = directory->wal().writer();
   auto on_moved = [this, name, directory, moved_to, fate,
-                   then = std::move(then)](const Result& result) mutable {
-    OnLeft(name, directory, fate, moved_to, result);
+                   then = std::move(then)](const absl::StatusOr<Result>& result) mutable {
+    if (IsDiskError(result.status())) directory->Fail(result.status());
+    if (!result.ok()) return LeaveBehind(name, fate, std::move(then));
+    OnLeft(name, directory, fate, moved_to, *result);
     directory->offsets().Forget(name);
     // A log that stays must not count as moved in.
     if (places_.catalogue.Placed(name.DirectoryName()) != nullptr) {
       directory->offsets().high_watermarks[name.Key()] = {};
     }
-    directory->WriteCheckpoints([then = std::move(then), status = result.status](
+    directory->WriteCheckpoints([then = std::move(then), status = result->status](
                                     const absl::Status&) mutable { then(status); });
   };
-  directory->ForgetRecoveryPoint(name, [directory, job = std::move(job),
-                                        on_moved =
-                                            std::move(on_moved)](const absl::Status&) mutable {
-    directory->RunThen([job = std::move(job)]() mutable { return job.Run(); }, std::move(on_moved));
-  });
+  directory->ForgetRecoveryPoint(
+      name, [directory, job = std::move(job),
+             on_moved = std::move(on_moved)](const absl::Status&) mutable {
+        directory->Submit(
+            DiskJob::kFiles, [job = std::move(job)]() mutable { return job.Run(); },
+            std::move(on_moved));
+      });
+}
+
+void LogRemover::LeaveBehind(const LogName& name, Fate fate, LogDirectory::Done then) {
+  if (fate == Fate::kRemove) deletions_.NoteUnremoved(name.topic_id);
+  then(absl::OkStatus());
 }
 
 void LogRemover::OnLeft(const LogName& name, LogDirectory* directory, Fate fate,
                         const std::string& moved_to, const Result& result) {
   const std::string directory_name = name.DirectoryName();
   if (result.status.ok() && result.kept) restorable_.Add({*result.kept, name.partition}, directory);
-  if (!result.closed.ok() && !absl::IsResourceExhausted(result.closed) &&
-      !IsDamage(result.closed)) {
-    directory->Fail(result.closed);  // what was not flushed may be lost
-  }
   if (!result.status.ok()) {
     LOG(ERROR) << directory_name << ": not moved away: " << result.status;
     if (absl::IsFailedPrecondition(result.status)) return;
@@ -239,7 +245,7 @@ void LogRemover::OnLeft(const LogName& name, LogDirectory* directory, Fate fate,
     if (places_.catalogue.Placed(directory_name) == nullptr) {
       places_.catalogue.Place(directory_name, directory, CatalogueRecord::State::kFound);
     }
-    if (fate == Fate::kRemove || !result.closed.ok()) directory->MarkUnclean();
+    if (fate == Fate::kRemove || !result.is_closed) directory->MarkUnclean();
     // As for a log that cannot be opened: nothing can be changed there until the next start.
     if (absl::IsPermissionDenied(result.status) || absl::IsDataLoss(result.status))
       directory->Fail(result.status);

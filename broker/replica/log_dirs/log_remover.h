@@ -84,7 +84,7 @@ class LogRemover {
   struct Result {
     absl::Status status;
     bool moved = false;             // there was something to move
-    absl::Status closed = {};       // its last flush
+    bool is_closed = true;          // false: its last flush lacked space or met corruption
     std::optional<Uuid> kept = {};  // it is kept for this topic
     bool is_purged = false;         // it was to be set aside, but is removed
   };
@@ -93,6 +93,9 @@ class LogRemover {
   // Start, again and again while resources are short; finishes the name's operation.
   void LeaveForGood(const LogName& name, Fate fate, std::unique_ptr<Log> log = nullptr);
   std::string NameAfterLeaving(const LogName& name, Fate fate) const;
+  // The log stays in a directory that has failed, until that returns or the next start finds it.
+  // The next log of its name begins where the metadata says.
+  void LeaveBehind(const LogName& name, Fate fate, LogDirectory::Done then);
   void OnLeft(const LogName& name, LogDirectory* directory, Fate fate, const std::string& moved_to,
               const Result& result);
 

@@ -1,6 +1,7 @@
 #include "broker/replica/log_dirs/open_queue.h"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -15,36 +16,35 @@ constexpr size_t kRoundsOfJobs = 8;
 
 }  // namespace
 
+void OpenQueue::Add(Task open, Done done) {
+  waiting_.emplace_back(std::move(open), std::move(done));
+  StartJobs();
+}
+
 void OpenQueue::StartJobs() {
-  const int max_jobs = std::max(pool_->width() / 2, 1);
+  const int max_jobs = std::max(disk_->width() / 2, 1);
   while (!waiting_.empty() && (jobs_ < max_jobs || MUTANT("one-queue-for-all"))) StartJob(max_jobs);
 }
 
 void OpenQueue::StartJob(int max_jobs) {
   size_t count = waiting_.size() / (kRoundsOfJobs * static_cast<size_t>(max_jobs));
   if (waiting_.size() > 1 && BUGGIFY("broker.open_logs_together", 0.5)) count = waiting_.size();
-  std::vector<Opening> openings(std::clamp<size_t>(count, 1, kMaxLogsPerJob));
-  for (Opening& opening : openings) {
-    opening = std::move(waiting_.front());
-    waiting_.pop_front();
-  }
+  std::vector<Task> openings(std::clamp<size_t>(count, 1, kMaxLogsPerJob));
+  std::vector<Done> dones(openings.size());
+  for (size_t i = 0; i < openings.size(); ++i, waiting_.pop_front())
+    std::tie(openings[i], dones[i]) = std::move(waiting_.front());
   ++jobs_;
-  pool_->RunThen(
-      loop_,
+  disk_->Submit(
+      DiskJob::kFiles,
       [openings = std::move(openings)]() mutable {
-        std::vector<Task> results;
-        results.reserve(openings.size());
-        for (Opening& opening : openings) results.push_back(opening());
-        return results;
+        for (Task& open : openings) open();
+        return absl::OkStatus();
       },
-      [this, watch = guard_.watch()](std::vector<Task> results) {
-        if (watch.gone()) return;
+      [this, dones = std::move(dones)](const absl::Status& status) mutable {
         QCHECK_GT(jobs_, 0);
         --jobs_;
         StartJobs();
-        for (Task& result : results) {
-          if (!watch.gone()) std::move(result)();
-        }
+        for (Done& done : dones) done(status);
       });
 }
 

@@ -15,44 +15,33 @@
 #include <utility>
 
 #include "absl/functional/any_invocable.h"
-#include "base/blocking_pool.h"
-#include "base/guard.h"
+#include "absl/status/status.h"
 #include "base/task.h"
+#include "broker/replica/log_dirs/disk_jobs.h"
 
 namespace quorate {
-
-class EventLoop;
 
 // Bounded by its caller, which has at most one opening per partition outstanding.
 class OpenQueue {
  public:
   static constexpr size_t kMaxLogsPerJob = 1024;
 
-  OpenQueue(EventLoop* loop, BlockingPool* pool) : loop_(loop), pool_(pool) {}
+  // `disk` is destroyed together with this queue.
+  explicit OpenQueue(DiskJobs* disk) : disk_(disk) {}
 
-  // Runs `open()` on the pool, and then `done(result)` on the loop, unless the queue is gone.
-  template <typename Open, typename Done>
-  void Add(Open open, Done done) {
-    waiting_.emplace_back([open = std::move(open), done = std::move(done)]() mutable -> Task {
-      return [result = open(), done = std::move(done)]() mutable { done(std::move(result)); };
-    });
-    StartJobs();
-  }
+  // Runs `open` on the pool, and then `done` on the loop. ERRORS to `done`: as DiskJobs::Submit.
+  using Done = absl::AnyInvocable<void(const absl::Status&)>;
+  void Add(Task open, Done done);
 
   size_t waiting() const { return waiting_.size(); }
 
  private:
-  // Runs on the pool, and returns what is left for the loop.
-  using Opening = absl::AnyInvocable<Task()>;
-
   void StartJobs();
   void StartJob(int max_jobs);
 
-  EventLoop* const loop_;
-  BlockingPool* const pool_;
-  std::deque<Opening> waiting_;
+  DiskJobs* const disk_;
+  std::deque<std::pair<Task, Done>> waiting_;
   int jobs_ = 0;
-  Guard guard_;
 };
 
 }  // namespace quorate

@@ -18,7 +18,10 @@ class OpenQueueTest : public ::testing::Test {
 
   void Add(int count) {
     for (int i = 0; i < count; ++i)
-      queue_->Add([i] { return i; }, [this](int result) { opened_.push_back(result); });
+      queue_.Add([] {},
+                 [this, i](const absl::Status& status) {
+                   (status.ok() ? opened_ : refused_).push_back(i);
+                 });
   }
   // Returns how many logs the job has opened.
   size_t RunOldestJob() {
@@ -32,7 +35,14 @@ class OpenQueueTest : public ::testing::Test {
 
   TestLoop loop_;
   TestPool pool_{&loop_};
-  std::unique_ptr<OpenQueue> queue_ = std::make_unique<OpenQueue>(&loop_, &pool_);
+  std::unique_ptr<DiskJobs> disk_ = [this] {
+    LogDirsEnv env;
+    env.loop = &loop_;
+    env.pool = &pool_;
+    return std::make_unique<DiskJobs>(env, 1, nullptr);
+  }();
+  OpenQueue queue_{disk_.get()};
+  std::vector<int> refused_;
   std::vector<int> opened_;
 };
 
@@ -65,9 +75,17 @@ TEST_F(OpenQueueTest, TakesHalfOfAPoolThatHasWidened) {
   EXPECT_EQ(pool_.held.size(), 19u);
 }
 
-TEST_F(OpenQueueTest, NoResultArrivesAfterTheQueueIsGone) {
+TEST_F(OpenQueueTest, NoOpeningWaitsForADiskThatHangs) {
+  Add(100);
+  disk_->Hang();
+  loop_.RunPosted();
+  EXPECT_EQ(refused_.size(), 100U);
+  EXPECT_EQ(RunOldestJob(), 0U);
+}
+
+TEST_F(OpenQueueTest, NoResultArrivesAfterTheDirectoryIsGone) {
   Add(3);
-  queue_.reset();
+  disk_.reset();
   EXPECT_EQ(RunOldestJob(), 0u);
   EXPECT_EQ(pool_.held.size(), 1u);
 }

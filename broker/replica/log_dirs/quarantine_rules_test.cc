@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "broker/replica/log_dirs/seen_deletions.h"
-#include "broker/replica/testing/seat_world.h"
+#include "broker/replica/testing/handle_world.h"
 #include "metadata/entry_records.h"
 #include "metadata/image_records.h"
 #include "metadata/testing/records.h"
@@ -17,7 +17,7 @@ namespace quorate {
 namespace {
 
 // A log with three records of leader epoch 1, and a partition that broker 1 has left.
-struct QuarantineRulesTest : ::testing::Test, testing::SeatWorld {
+struct QuarantineRulesTest : ::testing::Test, testing::HandleWorld {
   QuarantineRulesTest() {
     Append(3);
     last.replicas = last.isr = testing::Replicas({1, 2});
@@ -34,7 +34,7 @@ struct QuarantineRulesTest : ::testing::Test, testing::SeatWorld {
     return ImageOfRecords(LogIndex(index), Term(1), records).value();
   }
   bool SavesTail(int64_t from, int64_t high_watermark) const {
-    return MustSaveTail(*seat.log(), Offset(from), Offset(high_watermark), state);
+    return MustSaveTail(*handle.log(), Offset(from), Offset(high_watermark), state);
   }
   bool QuarantinesReplica(int64_t index = 20) const {
     return MustQuarantineReplica(NodeId(1), id, last, ImageAt(10), ImageAt(index));
@@ -59,10 +59,10 @@ TEST_F(QuarantineRulesTest, ATailFromBeforeAnUncleanElectionIsSavedAboveItToo) {
 
 TEST_F(QuarantineRulesTest, ARescueMayHaveLostEachRecordOfTheLog) {
   state.leader_epoch = LeaderEpoch(kEpochsSkippedByRescue + 7);
-  EXPECT_TRUE(MayBeLost(*seat.log(), Offset(0), state));
-  EXPECT_TRUE(MayBeLost(*seat.log(), Offset(2), state));
-  EXPECT_FALSE(MayBeLost(*seat.log(), Offset(-1), state));
-  EXPECT_FALSE(MayBeLost(*seat.log(), Offset(3), state));
+  EXPECT_TRUE(MayBeLost(*handle.log(), Offset(0), state));
+  EXPECT_TRUE(MayBeLost(*handle.log(), Offset(2), state));
+  EXPECT_FALSE(MayBeLost(*handle.log(), Offset(-1), state));
+  EXPECT_FALSE(MayBeLost(*handle.log(), Offset(3), state));
 }
 
 TEST_F(QuarantineRulesTest, AnOrdinaryReassignmentDeletesTheReplica) {

@@ -72,7 +72,8 @@ void RestorableLogs::Dispose(const TopicPartition& partition, LogDirectory* dire
     LOG(WARNING) << name << " may have records that the cluster has lost; quarantined as "
                  << directory->path() << "/" << stray;
   }
-  directory->RunThen(
+  directory->Submit(
+      DiskJob::kFiles,
       [files = places_.env.file_system, parent = directory->path(), name, stray] {
         return stray.empty() ? files->RemoveTree(parent + "/" + name)
                              : RenameIn(files, parent, name, stray);
@@ -95,11 +96,14 @@ void RestorableLogs::WatchSpace() {
   checkpoints_.ArmTimer();
   for (const auto& directory : places_.directories) {
     if (directory->has_failed() || directory->is_writing()) continue;  // A write looks too.
-    directory->RunThen([nearly_full = places_.env.nearly_full,
-                        path = directory->path()] { return nearly_full(path); },
-                       [this](bool is_nearly_full) {
-                         if (is_nearly_full) AskForSpace();
-                       });
+    directory->Submit(
+        DiskJob::kFiles,
+        [nearly_full = places_.env.nearly_full, path = directory->path()] {
+          return nearly_full(path);
+        },
+        [this](const absl::StatusOr<bool>& is_nearly_full) {
+          if (is_nearly_full.value_or(false)) AskForSpace();
+        });
   }
 }
 

@@ -24,6 +24,10 @@ class SeenDeletions {
 
   // `delta` leads to `image`. A rescue may forget topics, or undo their deletion.
   void Follow(const MetadataImage& image, const MetadataDelta& delta, bool remembers);
+  // A log of `topic` was to be removed, but its directory is offline.
+  void NoteUnremoved(const Uuid& topic) {
+    if (topics_.size() < kMaxTopics) topics_.insert(topic);
+  }
   // Those that neither exist in `image` nor can be restored.
   std::set<Uuid> Permanent(const MetadataImage& image) const;
 

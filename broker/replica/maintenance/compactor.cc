@@ -25,14 +25,9 @@ constexpr Micros kTroublePauseMax = std::chrono::hours(1);
 
 Compactor::Compactor(const PartitionEnv& env, const CompactorOptions& options,
                      std::function<bool()> allowed)
-    : env_(env), allowed_(std::move(allowed)), options_(options) {
+    : env_(env), allowed_(std::move(allowed)), options_(options), timer_(env.loop) {
   SizeKeys();
   keys_.secret = {env_.random->Next(), env_.random->Next()};
-}
-
-Compactor::~Compactor() {
-  Stop();
-  guard_.Close();
 }
 
 void Compactor::SizeKeys() {
@@ -44,25 +39,23 @@ void Compactor::SetOptions(const CompactorOptions& options) {
   if (options == options_) return;
   options_ = options;
   SizeKeys();
-  env_.loop->Cancel(std::exchange(timer_, TimerId::kNone));  // a pause of the old length
+  timer_.Cancel();  // a pause of the old length
   BeginJobs();
 }
 
 void Compactor::Start() {
-  if (options_.threads == 0 || stopped_ || timer_ != TimerId::kNone) return;
+  if (options_.threads == 0 || stopped_ || timer_.is_set()) return;
   // With log.cleaner.backoff.ms=0 it looks again soon, not all the time.
   const Micros pause = BUGGIFY("compactor.soon", 0.5) ? Micros(Millis(50)) : options_.pause;
-  timer_ = env_.loop->RunAfter(std::max<Micros>(pause, Millis(50)), [this] { OnTick(); });
+  timer_.RunAfter(std::max<Micros>(pause, Millis(50)), [this] { OnTick(); });
 }
 
 void Compactor::Stop() {
   stopped_ = true;
-  env_.loop->Cancel(timer_);
-  timer_ = TimerId::kNone;
+  timer_.Cancel();
 }
 
 void Compactor::OnTick() {
-  timer_ = TimerId::kNone;
   std::erase_if(troubles_, [this](const auto& item) {
     const auto it = env_.partitions->find(item.first);
     return it == env_.partitions->end() || !it->second->config().compaction.has_value();
@@ -88,25 +81,28 @@ void Compactor::Look(TopicPartition from) {
   BeginJobs();
 }
 
-std::shared_ptr<Partition> Compactor::TakeNeediest() {
+Partition* Compactor::TakeNeediest() {
   while (!due_.empty()) {
     const auto it = env_.partitions->find(due_.back().second);
     due_.pop_back();
     if (it == env_.partitions->end()) continue;
     if (at_work_.contains(it->second->log_name().DirectoryName())) continue;
     const std::optional<CompactionNeed> need = it->second->maintenance().NeedsCompaction();
-    if (need.has_value() && need->due) return it->second;
+    if (need.has_value() && need->due) return it->second.get();
   }
   return nullptr;
 }
 
 void Compactor::BeginJobs() {
-  while (!stopped_ && at_work_.size() < static_cast<size_t>(options_.threads)) {
+  const auto is_running = [](const auto& one) { return !one.second->hangs(); };
+  while (!stopped_ && std::ranges::count_if(at_work_, is_running) < options_.threads) {
     if (due_.empty() || !allowed_()) return;
-    const std::shared_ptr<Partition> partition = TakeNeediest();
+    Partition* const partition = TakeNeediest();
     if (partition == nullptr) return;
-    auto work = std::make_shared<Work>(Work{partition, nullptr, env_.loop->Now()});
-    const bool is_free = at_work_.insert(partition->log_name().DirectoryName()).second;
+    auto work =
+        std::make_shared<Work>(Work{partition->ref(), partition->log_name(),
+                                    partition->handle().directory(), nullptr, env_.loop->Now()});
+    const bool is_free = at_work_.emplace(work->name.DirectoryName(), work->directory).second;
     QCHECK(is_free);
     absl::StatusOr<std::shared_ptr<CompactionJob>> job =
         partition->maintenance().PrepareCompaction(keys_);
@@ -121,8 +117,8 @@ void Compactor::BeginJobs() {
 }
 
 void Compactor::Run(const std::shared_ptr<Work>& work) {
-  env_.pool->RunThen(
-      env_.loop, [job = work->job] { return job->Run(kCompactionChunkBytes); },
+  work->directory->Submit(
+      DiskJob::kLog, [job = work->job] { return job->Run(kCompactionChunkBytes); },
       guard_.Wrap([this, work](const absl::StatusOr<CompactionJob::Outcome>& outcome) {
         OnPiece(work, outcome);
       }));
@@ -140,27 +136,27 @@ void Compactor::RunLater(const std::shared_ptr<Work>& work) {
 
 void Compactor::OnPiece(const std::shared_ptr<Work>& work,
                         const absl::StatusOr<CompactionJob::Outcome>& outcome) {
-  if (stopped_) return End(work);
+  if (stopped_ || work->partition.get() == nullptr || work->directory->has_failed())
+    return End(work);
   if (!outcome.ok()) return OnFailed(work, outcome.status());
   if (*outcome == CompactionJob::Outcome::kDone) return OnDone(work);
   if (*outcome == CompactionJob::Outcome::kMore) return RunLater(work);
-  work->partition->maintenance().SwapIn(work->job,
-                                        guard_.Wrap([this, work](const absl::Status& status) {
-                                          status.ok() ? RunLater(work) : OnFailed(work, status);
-                                        }));
+  work->partition.get()->maintenance().SwapIn(
+      work->job, guard_.Wrap([this, work](const absl::Status& status) {
+        status.ok() ? RunLater(work) : OnFailed(work, status);
+      }));
 }
 
 void Compactor::OnDone(const std::shared_ptr<Work>& work) {
-  work->partition->maintenance().EndCompaction(work->job);
+  work->partition.get()->maintenance().EndCompaction(work->job);
   const CompactionTally& tally = work->job->tally();
   ++stats_.jobs;
   stats_.bytes_read += tally.bytes_read;
   stats_.bytes_written += tally.bytes_written;
-  troubles_.erase(work->partition->id());
-  LOG(INFO) << work->partition->log_name().DirectoryName() << ": compacted up to offset "
-            << work->job->end() << ": " << tally.bytes_read << " bytes became "
-            << tally.bytes_written << ", " << tally.records_read << " records "
-            << tally.records_written << ", in "
+  troubles_.erase(work->name.id());
+  LOG(INFO) << work->name.DirectoryName() << ": compacted up to offset " << work->job->end() << ": "
+            << tally.bytes_read << " bytes became " << tally.bytes_written << ", "
+            << tally.records_read << " records " << tally.records_written << ", in "
             << std::chrono::duration_cast<Millis>(env_.loop->Now() - work->began).count() << " ms"
             << (tally.without_key == 0
                     ? ""
@@ -173,10 +169,10 @@ void Compactor::OnFailed(const std::shared_ptr<Work>& work, const absl::Status& 
   const bool changed = absl::IsAborted(why) || absl::IsNotFound(why);
   if (!changed) {
     ++stats_.failures;
-    Trouble& trouble = troubles_[work->partition->id()];
+    Trouble& trouble = troubles_[work->name.id()];
     trouble.pause = std::clamp(2 * trouble.pause, kTroublePauseMin, kTroublePauseMax);
     trouble.until = env_.loop->Now() + trouble.pause;
-    LOG(ERROR) << work->partition->log_name().DirectoryName() << ": cannot be compacted: " << why
+    LOG(ERROR) << work->name.DirectoryName() << ": cannot be compacted: " << why
                << "; tried again in "
                << std::chrono::duration_cast<std::chrono::seconds>(trouble.pause).count() << " s";
   }
@@ -184,19 +180,19 @@ void Compactor::OnFailed(const std::shared_ptr<Work>& work, const absl::Status& 
 }
 
 void Compactor::End(const std::shared_ptr<Work>& work) {
-  const std::string directory = work->partition->log_name().DirectoryName();
+  const std::string directory = work->name.DirectoryName();
   if (work->job == nullptr) {
     at_work_.erase(directory);
     return;
   }
   // It removes what is left of it; a log of the same name has to wait for that.
-  env_.pool->RunThen(
-      env_.loop,
+  work->directory->Submit(
+      DiskJob::kLog,
       [job = std::exchange(work->job, nullptr)]() mutable {
         job.reset();
-        return true;
+        return absl::OkStatus();
       },
-      guard_.Wrap([this, directory](bool) {
+      guard_.Wrap([this, directory](const absl::Status&) {
         at_work_.erase(directory);
         BeginJobs();
       }));

@@ -19,15 +19,14 @@
 #include <limits>
 #include <map>
 #include <memory>
-#include <set>
 #include <string>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "base/clock.h"
 #include "base/guard.h"
-#include "base/timer_id.h"
 #include "broker/replica/partition/partition.h"
+#include "broker/replica/timer.h"
 #include "storage/compaction.h"
 
 namespace quorate {
@@ -57,7 +56,6 @@ class Compactor {
   // compacted logs. If not, it asks the controller for that.
   Compactor(const PartitionEnv& env, const CompactorOptions& options,
             std::function<bool()> allowed);
-  ~Compactor();
 
   // Call it once there are partitions, and after SetOptions. No effect if the compactor has
   // started.
@@ -73,7 +71,9 @@ class Compactor {
 
  private:
   struct Work {
-    std::shared_ptr<Partition> partition;
+    PartitionRef partition;
+    LogName name;
+    LogDirectory* directory = nullptr;
     std::shared_ptr<CompactionJob> job;
     MonoTime began;
   };
@@ -86,10 +86,10 @@ class Compactor {
   void OnTick();
   // Checks some partitions from `from` on, and posts a task for the rest.
   void Look(TopicPartition from);
-  // Begins as many jobs as are allowed.
+  // Begins as many jobs as are allowed. Those on a disk that hangs do not count.
   void BeginJobs();
   // The partition that needs a compaction most, if it still needs one.
-  std::shared_ptr<Partition> TakeNeediest();
+  Partition* TakeNeediest();
   void Run(const std::shared_ptr<Work>& work);
   void OnPiece(const std::shared_ptr<Work>& work,
                const absl::StatusOr<CompactionJob::Outcome>& outcome);
@@ -103,9 +103,9 @@ class Compactor {
   const std::function<bool()> allowed_;
   CompactorOptions options_;
   KeyTableOptions keys_;
-  TimerId timer_ = TimerId::kNone;
+  Timer timer_;
   bool stopped_ = false;
-  std::set<std::string> at_work_;                       // directories of the logs
+  std::map<std::string, const LogDirectory*> at_work_;  // by the name of the log
   std::vector<std::pair<double, TopicPartition>> due_;  // found by the last look; the neediest last
   std::map<TopicPartition, Trouble> troubles_;
   MonoTime paid_until_;  // until then the rate allows no more reads

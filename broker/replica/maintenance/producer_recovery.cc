@@ -19,7 +19,7 @@ constexpr Micros kProducersTimeout = std::chrono::seconds(2);
 bool ProducerRecovery::MustReject(Partition& partition, std::string_view batch) {
   QCHECK(partition.Is<replica::Leading>());
   if (!partition.log()->producers().table().MayHaveForgotten(batch)) return false;
-  const PartitionState& state = partition.state();
+  const PartitionState& state = partition.metadata();
   Recovery& recovery = recoveries_[partition.id()];
   if (recovery.epoch != state.leader_epoch) {
     requests_.erase(partition.id());
@@ -54,7 +54,7 @@ void ProducerRecovery::Ask(Partition& partition, NodeId follower) {
   if (!endpoint.has_value()) return OnFailure(id, follower);
   FetchPartition wanted;
   wanted.partition = id;
-  wanted.current_leader_epoch = partition.state().leader_epoch;
+  wanted.current_leader_epoch = partition.metadata().leader_epoch;
   wanted.fetch_offset = partition.high_watermark();  // which each ISR member has reached
   wanted.log_start_offset = partition.log()->log_start_offset();
   wanted.wants_producers = true;

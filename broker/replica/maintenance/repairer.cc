@@ -41,17 +41,18 @@ std::vector<NodeId> RepairSourcesFor(const PartitionState& state, NodeId self) {
 // The repair of one place.
 class Repairer::Repair {
  public:
-  Repair(Repairer* owner, std::shared_ptr<Partition> partition, ScrubPlace place, absl::Status why,
-         Done done)
+  Repair(Repairer* owner, Partition* partition, ScrubPlace place, absl::Status why, Done done)
       : owner_(owner),
         env_(owner->env_),
-        partition_(std::move(partition)),
+        partition_(partition),
         place_(std::move(place)),
         why_(std::move(why)),
         done_(std::move(done)),
         deadline_(env_.loop->Now() + kRepairTimeLimit) {
     env_.loop->Post(guard_.Wrap([this] { ReadBack(); }));
   }
+
+  Done TakeDone() { return std::move(done_); }
 
  private:
   // The log, if it still has the place.
@@ -68,8 +69,8 @@ class Repairer::Repair {
     if (place_.position >= log()->state().segments.Find(place_.segment)->size()) return GiveUp();
     auto job = LogScrubber::Prepare(log()->state(), place_, place_.next + 1, /*bytes=*/1);
     if (!job.ok() || !job->has_value()) return Finish(absl::OkStatus());
-    partition_->seat().directory()->read_pool()->RunThen(
-        env_.loop, [job = **std::move(job)]() mutable { return job.Run(); },
+    partition_->handle().directory()->Submit(
+        DiskJob::kRead, [job = **std::move(job)]() mutable { return job.Run(); },
         guard_.Wrap([this](const absl::Status& read) { OnReadBack(read); }));
   }
 
@@ -78,7 +79,7 @@ class Repairer::Repair {
       return Finish(absl::OkStatus());
     why_ = read;
     owner_->NoteCorrupt(partition_->id(), place_, why_);
-    sources_ = RepairSourcesFor(partition_->state(), env_.broker);
+    sources_ = RepairSourcesFor(partition_->metadata(), env_.broker);
     if (sources_.empty()) return GiveUp();
     AskNext();
   }
@@ -98,7 +99,7 @@ class Repairer::Repair {
   void Ask(NodeId source, const Endpoint& endpoint) {
     FetchPartition wanted;
     wanted.partition = partition_->id();
-    wanted.current_leader_epoch = partition_->state().leader_epoch;
+    wanted.current_leader_epoch = partition_->metadata().leader_epoch;
     wanted.fetch_offset = std::max(place_.next, log()->log_start_offset());
     wanted.max_bytes = kFirstRepairBytes << round_;
     wanted.last_fetched_epoch = log()->EpochAt(wanted.fetch_offset - 1).value_or(kNoLeaderEpoch);
@@ -135,7 +136,7 @@ class Repairer::Repair {
     Finish(why_);
   }
 
-  // Later, because the partition may be in the middle of a call that this object keeps alive.
+  // Later, because this object may be in the middle of a call.
   void Finish(const absl::Status& outcome) {
     env_.loop->Post(guard_.Wrap([this, outcome] {
       const auto self = owner_->repairs_.extract(partition_->id());
@@ -146,7 +147,7 @@ class Repairer::Repair {
 
   Repairer* const owner_;
   const PartitionEnv& env_;
-  const std::shared_ptr<Partition> partition_;
+  Partition* const partition_;  // Cancel precedes its destruction.
   const ScrubPlace place_;
   absl::Status why_;
   Done done_;
@@ -170,8 +171,15 @@ bool Repairer::Start(const TopicPartition& id, const ScrubPlace& place, const ab
       repairs_.size() == kMaxRepairs) {
     return false;
   }
-  repairs_[id] = std::make_unique<Repair>(this, partition->second, place, why, std::move(done));
+  repairs_[id] =
+      std::make_unique<Repair>(this, partition->second.get(), place, why, std::move(done));
   return true;
+}
+
+void Repairer::Cancel(const TopicPartition& id) {
+  const auto repair = repairs_.extract(id);
+  if (repair.empty()) return;
+  env_.loop->Post([done = repair.mapped()->TakeDone()]() mutable { done(absl::OkStatus()); });
 }
 
 void Repairer::Stop() {

@@ -40,6 +40,8 @@ class Repairer {
   // first. Returns false, and does nothing, if the partition is being repaired or kMaxRepairs are;
   // whoever meets the corruption again tries again.
   bool Start(const TopicPartition& id, const ScrubPlace& place, const absl::Status& why, Done done);
+  // Ends the repair of a replica that goes offline or leaves, without waiting for its disk.
+  void Cancel(const TopicPartition& id);
   // Ends all repairs, and starts no more.
   void Stop();
 

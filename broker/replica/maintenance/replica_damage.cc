@@ -65,8 +65,8 @@ void ReplicaDamage::NoteUnrepairable(Offset offset, const absl::Status& why) {
 void ReplicaDamage::MaybeResign() {
   if (!owner_->leads() || !std::exchange(may_resign_, false)) return;
   // Later: whoever reads is in the middle of it.
-  env_->loop->Post(guard_.Wrap([this, epoch = owner_->state().leader_epoch] {
-    if (!env_->alive || found_ || !owner_->leads() || owner_->state().leader_epoch != epoch) return;
+  env_->loop->Post(guard_.Wrap([this, epoch = owner_->metadata().leader_epoch] {
+    if (found_ || !owner_->leads() || owner_->metadata().leader_epoch != epoch) return;
     found_ = true;
     GiveUpPlace();
   }));
@@ -74,7 +74,7 @@ void ReplicaDamage::MaybeResign() {
 
 void ReplicaDamage::GiveUpPlace(const Uuid& noted_by) {
   if (std::exchange(asking_, true)) return;
-  IsrProposal proposal = ProposalFor(partition_, owner_->state());
+  IsrProposal proposal = ProposalFor(partition_, owner_->metadata());
   proposal.damaged = found_;
   proposal.noted_by = noted_by;
   proposal.unreadable = owner_->is_offline() && !MUTANT("lead-without-log");
@@ -84,7 +84,6 @@ void ReplicaDamage::GiveUpPlace(const Uuid& noted_by) {
 }
 
 void ReplicaDamage::OnAnswer(const absl::Status& answer) {
-  if (!env_->alive) return;
   if (owner_->leads() &&
       kafka::ErrorFor(answer) == kafka::KafkaError::kEligibleLeadersNotAvailable) {
     // The rest of the log is better than nothing. The next readers that fail ask again.
@@ -93,7 +92,7 @@ void ReplicaDamage::OnAnswer(const absl::Status& answer) {
   }
   // Whatever the answer, the image tells; if it does not, the question is asked again.
   env_->loop->RunAfter(kAskRepeat, guard_.Wrap([this] {
-    if (!env_->alive || (!found_ && !owner_->is_offline())) return;
+    if (!found_ && !owner_->is_offline()) return;
     asking_ = false;
     owner_->OnStateWhileDamaged();
   }));

@@ -30,7 +30,7 @@ class ReplicaDamage {
  public:
   class Owner {
    public:
-    virtual const PartitionState& state() const = 0;
+    virtual const PartitionState& metadata() const = 0;
     virtual bool leads() const = 0;
     virtual bool is_offline() const = 0;
     // The log is still damaged, and the image has not changed: it is time to ask again.
@@ -41,8 +41,8 @@ class ReplicaDamage {
   };
 
   // `owner` outlives this.
-  ReplicaDamage(std::shared_ptr<PartitionEnv> env, const TopicPartition& partition, Owner* owner)
-      : env_(std::move(env)), partition_(partition), owner_(owner) {}
+  ReplicaDamage(PartitionEnv* env, const TopicPartition& partition, Owner* owner)
+      : env_(env), partition_(partition), owner_(owner) {}
 
   bool leads() const { return owner_->leads(); }
   bool found() const { return found_; }
@@ -91,7 +91,7 @@ class ReplicaDamage {
   void MaybeResign();
   void OnAnswer(const absl::Status& answer);
 
-  const std::shared_ptr<PartitionEnv> env_;
+  PartitionEnv* const env_;
   const TopicPartition partition_;
   Owner* const owner_;
   bool found_ = false;

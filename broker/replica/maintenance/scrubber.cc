@@ -25,21 +25,20 @@ Scrubber::Scrubber(const PartitionEnv& env, Micros interval)
     : env_(env),
       interval_(interval),
       tick_(std::clamp<Micros>(interval / 20, std::chrono::milliseconds(10),
-                               std::chrono::seconds(10))) {}
+                               std::chrono::seconds(10))),
+      timer_(env.loop) {}
 
 void Scrubber::Start() {
-  if (interval_ == Micros(0) || timer_ != TimerId::kNone) return;
-  timer_ = env_.loop->RunAfter(tick_, [this] { OnTick(); });
+  if (interval_ == Micros(0) || timer_.is_set()) return;
+  timer_.RunAfter(tick_, [this] { OnTick(); });
 }
 
 void Scrubber::Stop() {
-  env_.loop->Cancel(timer_);
-  timer_ = TimerId::kNone;
+  timer_.Cancel();
   allowance_ = 0;
 }
 
 void Scrubber::OnTick() {
-  timer_ = TimerId::kNone;
   Start();
   int64_t total = 0;
   for (const auto& [id, partition] : *env_.partitions) {
@@ -53,7 +52,7 @@ void Scrubber::OnTick() {
   Continue();
 }
 
-std::shared_ptr<Partition> Scrubber::Begin() {
+Partition* Scrubber::Begin() {
   const auto it = std::next(env_.partitions->begin(),
                             static_cast<int64_t>(env_.random->Below(env_.partitions->size())));
   Enter(*it->second);
@@ -61,16 +60,16 @@ std::shared_ptr<Partition> Scrubber::Begin() {
     place_.segment =
         Offset(env_.random->Between(log->log_start_offset().value(), log->end_offset().value()));
   }
-  return it->second;
+  return it->second.get();
 }
 
-std::shared_ptr<Partition> Scrubber::Current() {
+Partition* Scrubber::Current() {
   if (env_.partitions->empty()) return nullptr;
   if (!std::exchange(begun_, true)) return Begin();
   auto it = done_ ? env_.partitions->upper_bound(at_) : env_.partitions->lower_bound(at_);
   if (it == env_.partitions->end()) it = env_.partitions->begin();
   if (done_ || it->first != at_) Enter(*it->second);
-  return it->second;
+  return it->second.get();
 }
 
 void Scrubber::Enter(const Partition& partition) {
@@ -86,7 +85,7 @@ void Scrubber::Enter(const Partition& partition) {
 void Scrubber::Continue() {
   if (reading_ || allowance_ <= 0) return;
   absl::StatusOr<std::optional<ScrubJob>> job;
-  std::shared_ptr<Partition> partition;
+  Partition* partition = nullptr;
   while (true) {
     partition = Current();
     if (partition == nullptr) return;
@@ -104,42 +103,47 @@ void Scrubber::Continue() {
     if (allowance_ <= 0) return;
   }
   reading_ = true;
-  env_.pool->RunThen(
-      env_.loop,
+  partition->handle().directory()->Submit(
+      DiskJob::kFiles,
       [job = **std::move(job)]() mutable {
         absl::Status status = job.Run();
         return Piece{std::move(job), std::move(status)};
       },
-      guard_.Wrap([this, partition](Piece piece) { OnRead(partition, std::move(piece)); }));
+      guard_.Wrap([this, ref = partition->ref()](const absl::StatusOr<Piece>& read) {
+        OnRead(ref.get(), read);
+      }));
 }
 
-void Scrubber::OnRead(const std::shared_ptr<Partition>& partition, Piece piece) {
+void Scrubber::OnRead(Partition* partition, const absl::StatusOr<Piece>& read) {
   QCHECK(reading_);
   reading_ = false;
+  if (!read.ok()) return;  // Its disk hangs, and the next tick goes on with another log.
+  const Piece& piece = *read;
   const int64_t paid = std::min(paid_, piece.job.bytes_read());
   paid_ -= paid;
   allowance_ -= piece.job.bytes_read() - paid;
   scrubbed_bytes_ += piece.job.bytes_read();
-  const Log* const log = partition->log();
+  const Log* const log = partition == nullptr ? nullptr : partition->log();
   if (log == nullptr || !log->Holds(piece.job.place())) return Continue();  // with what is there
   if (piece.job.bytes_read() > 0) attempts_ = 0;
   place_ = piece.job.place();
   if (piece.status.ok()) return Continue();
   if (absl::IsResourceExhausted(piece.status)) return;  // the next tick tries again
   // If the repairer is busy, the next tick tries again.
-  reading_ = env_.repairer->Start(at_, place_, piece.status,
-                                  guard_.Wrap([this, partition](const absl::Status& outcome) {
-                                    OnRepaired(*partition, outcome);
-                                  }));
+  reading_ =
+      env_.repairer->Start(at_, place_, piece.status,
+                           guard_.Wrap([this, ref = partition->ref()](const absl::Status& outcome) {
+                             OnRepaired(ref.get(), outcome);
+                           }));
 }
 
-void Scrubber::OnRepaired(const Partition& partition, const absl::Status& outcome) {
+void Scrubber::OnRepaired(const Partition* partition, const absl::Status& outcome) {
   reading_ = false;
   if (outcome.ok()) return Continue();  // looks at it again
   // Until then, the next tick tries again.
-  if (++attempts_ < kAttempts || partition.log() == nullptr) return;
+  if (++attempts_ < kAttempts || partition == nullptr || partition->log() == nullptr) return;
   attempts_ = 0;
-  place_ = partition.log()->Behind(place_);
+  place_ = partition->log()->Behind(place_);
   Continue();
 }
 

@@ -16,14 +16,13 @@
 #pragma once
 
 #include <cstdint>
-#include <memory>
 
 #include "absl/status/status.h"
 #include "base/clock.h"
 #include "base/guard.h"
-#include "base/timer_id.h"
 #include "broker/replica/maintenance/repairer.h"
 #include "broker/replica/partition/partition.h"
+#include "broker/replica/timer.h"
 #include "storage/scrub.h"
 
 namespace quorate {
@@ -34,7 +33,6 @@ class Scrubber {
   // random place, so that frequent restarts do not leave out the same logs each time.
   // `env` outlives the scrubber.
   Scrubber(const PartitionEnv& env, Micros interval);
-  ~Scrubber() { Stop(); }
 
   // Call it once, when there are partitions.
   void Start();
@@ -54,17 +52,18 @@ class Scrubber {
   // Reads the next piece if the allowance is not used up.
   void Continue();
   // The partition at at_, or the next existing one; null: there is none.
-  std::shared_ptr<Partition> Current();
+  Partition* Current();
   // Begins a round at a random partition.
-  std::shared_ptr<Partition> Begin();
+  Partition* Begin();
   void Enter(const Partition& partition);
-  void OnRead(const std::shared_ptr<Partition>& partition, Piece piece);
-  void OnRepaired(const Partition& partition, const absl::Status& outcome);
+  // `partition` is null if it is gone.
+  void OnRead(Partition* partition, const absl::StatusOr<Piece>& read);
+  void OnRepaired(const Partition* partition, const absl::Status& outcome);
 
   const PartitionEnv& env_;
   const Micros interval_;
   const Micros tick_;
-  TimerId timer_ = TimerId::kNone;
+  Timer timer_;
   int64_t allowance_ = 0;  // bytes that may be read now
   int64_t paid_ = 0;       // part of it for at_ that is not read yet
   bool begun_ = false;

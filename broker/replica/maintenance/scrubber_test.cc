@@ -57,6 +57,24 @@ TEST_F(ScrubberTest, AFollowerIsMendedByItsLeader) {
   EXPECT_THAT(cluster_.proposals, IsEmpty()) << "nobody else notices";
 }
 
+TEST_F(ScrubberTest, AFailedSyncOfRepairedBatchesFailsTheDirectory) {
+  id_ = cluster_.MakeTopic("t", {1, 2}, {{"segment.ms", "30"}});
+  for (int i = 0; i < 4; ++i) {
+    cluster_.Produce(1, id_, std::string(20, 'a'));
+    cluster_.Run();
+  }
+  ASSERT_GT(cluster_.partition(2, id_)->log()->segment_count(), 1);
+  whole_ = FileOf(1);
+  Damage(2, 0.9);
+  cluster_.broker(2).files.set_hook([](MemoryFileSystem::Op op, const std::string& path) {
+    const bool fails = op == MemoryFileSystem::Op::kSync && path == kFile;
+    return fails ? absl::DataLossError("EIO") : absl::OkStatus();
+  });
+  cluster_.Run(2 * kInterval);
+  EXPECT_THAT(cluster_.broker(2).failed_directories, ::testing::ElementsAre("/data"));
+  EXPECT_EQ(Stats(2).mended_places, 0);
+}
+
 TEST_F(ScrubberTest, ALeaderIsMendedByAFollowerAndLeadsOn) {
   MakeTopic({1, 2, 3});
   Damage(1, 0.55);

@@ -32,21 +32,12 @@ void SpaceShortage::Begin(const absl::Status& why) {
 
 void SpaceShortage::End() {
   if (!std::exchange(lasts_, false)) return;
-  CancelTimers();
+  timer_.Cancel();
   owner_->OnSpaceChecked();
 }
 
-void SpaceShortage::CancelTimers() {
-  env_->loop->Cancel(timer_);
-  timer_ = TimerId::kNone;
-}
-
 void SpaceShortage::LookAfter(Micros delay) {
-  CancelTimers();
-  timer_ = env_->loop->RunAfter(delay, guard_.Wrap([this] {
-    timer_ = TimerId::kNone;
-    if (env_->alive) Look();
-  }));
+  timer_.RunAfter(delay, [this] { Look(); });
 }
 
 void SpaceShortage::Look() {
@@ -63,17 +54,16 @@ void SpaceShortage::Look() {
 }
 
 void SpaceShortage::MaybeAsk() {
-  if (is_leaving() || !in_isr() || owner_->state().isr.size() == 1 ||
+  if (is_leaving() || !in_isr() || owner_->metadata().isr.size() == 1 ||
       env_->loop->Now() < no_question_before_)
     return;
   if (!owner_->MayLeaveIsr()) return;
   asking_ = true;
-  IsrProposal proposal = ProposalFor(partition_, owner_->state());
+  IsrProposal proposal = ProposalFor(partition_, owner_->metadata());
   proposal.disk_full = true;
   proposal.lacks_descriptors = lacks_descriptors_;
-  env_->isr_updater->Submit(std::move(proposal), guard_.Wrap([this](const IsrOutcome& outcome) {
-    if (env_->alive) OnAnswer(outcome);
-  }));
+  env_->isr_updater->Submit(std::move(proposal),
+                            guard_.Wrap([this](const IsrOutcome& outcome) { OnAnswer(outcome); }));
 }
 
 void SpaceShortage::OnAnswer(const IsrOutcome& outcome) {

@@ -11,14 +11,12 @@
 // Thread-compatible: owned by a LogMaintenance.
 #pragma once
 
-#include <memory>
-
 #include "base/clock.h"
 #include "base/guard.h"
 #include "base/ids.h"
-#include "base/timer_id.h"
 #include "broker/replica/leader/isr_updater.h"
 #include "broker/replica/partition/partition_env.h"
+#include "broker/replica/timer.h"
 #include "metadata/metadata_image.h"
 
 namespace quorate {
@@ -27,7 +25,7 @@ class SpaceShortage {
  public:
   class Owner {
    public:
-    virtual const PartitionState& state() const = 0;
+    virtual const PartitionState& metadata() const = 0;
     // True if the other in-sync replicas have every record that this one acknowledged.
     virtual bool MayLeaveIsr() const = 0;
     // Tries to get space for the log.
@@ -40,20 +38,19 @@ class SpaceShortage {
   };
 
   // `owner` outlives this.
-  SpaceShortage(std::shared_ptr<PartitionEnv> env, const TopicPartition& partition, Owner* owner)
-      : env_(std::move(env)), partition_(partition), owner_(owner) {}
+  SpaceShortage(PartitionEnv* env, const TopicPartition& partition, Owner* owner)
+      : env_(env), partition_(partition), owner_(owner), timer_(env->loop) {}
 
   // A write failed for lack of space.
   void Begin(const absl::Status& why = absl::OkStatus());
   // The owner has found space after FindsSpace had returned.
   void End();
-  void CancelTimers();
 
   bool lasts() const { return lasts_; }
   // True while the controller's decision is not in the image yet: an append that is acknowledged in
   // this time could be lost.
-  bool is_leaving() const { return asking_ || owner_->state().partition_epoch < left_at_; }
-  bool in_isr() const { return Contains(owner_->state().isr, env_->broker); }
+  bool is_leaving() const { return asking_ || owner_->metadata().partition_epoch < left_at_; }
+  bool in_isr() const { return Contains(owner_->metadata().isr, env_->broker); }
 
  private:
   void Look();
@@ -61,7 +58,7 @@ class SpaceShortage {
   void MaybeAsk();
   void OnAnswer(const IsrOutcome& outcome);
 
-  const std::shared_ptr<PartitionEnv> env_;
+  PartitionEnv* const env_;
   const TopicPartition partition_;
   Owner* const owner_;
   bool lasts_ = false;
@@ -70,7 +67,7 @@ class SpaceShortage {
   PartitionEpoch left_at_ = kNoPartitionEpoch;  // by the controller's answer
   MonoTime no_question_before_;                 // after a refusal
   MonoTime next_look_;                          // for space
-  TimerId timer_ = TimerId::kNone;
+  Timer timer_;
   Guard guard_;
 };
 

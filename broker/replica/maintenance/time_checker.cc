@@ -16,11 +16,11 @@ constexpr Micros kPause = Millis(20);
 
 }  // namespace
 
-void TimeChecker::Add(const std::shared_ptr<Partition>& partition) {
-  const Log* const log = partition->log();
-  if (log == nullptr || log->times().all_checked() || !queued_.insert(partition.get()).second)
+void TimeChecker::Add(Partition& partition) {
+  const Log* const log = partition.log();
+  if (log == nullptr || log->times().all_checked() || !queued_.insert(partition.id()).second)
     return;
-  queue_.emplace_back(partition.get(), partition);
+  queue_.emplace_back(partition.id(), partition.ref());
   if (!reading_) Next();
 }
 
@@ -28,7 +28,7 @@ void TimeChecker::Next() {
   while (!queue_.empty()) {
     const auto [key, weak] = std::move(queue_.front());
     queue_.pop_front();
-    const std::shared_ptr<Partition> partition = weak.lock();
+    Partition* const partition = weak.get();
     Log* const log = partition == nullptr ? nullptr : partition->maintenance().log();
     absl::StatusOr<std::optional<TimeCheck>> check = std::nullopt;
     if (log != nullptr) check = PrepareTimeCheck(*log);
@@ -38,34 +38,35 @@ void TimeChecker::Next() {
       continue;
     }
     reading_ = true;
-    pool_->RunThen(
-        loop_,
+    partition->handle().directory()->Submit(
+        DiskJob::kFiles,
         [check = **std::move(check)]() mutable {
           absl::Status status = check.Run();
-          return Read{std::move(check), std::move(status)};
+          return std::pair(std::move(check), std::move(status));
         },
-        guard_.Wrap([this, partition](const Read& read) { OnRead(partition, read); }));
+        guard_.Wrap([this, key = key, ref = weak](const auto& read) {
+          queued_.erase(key);
+          if (read.ok() && ref.get() != nullptr) OnRead(*ref.get(), read->first, read->second);
+          // Nobody waits for it: most of the disk and the processor is for others.
+          loop_->RunAfter(kPause, guard_.Wrap([this] {
+            reading_ = false;
+            Next();
+          }));
+        }));
     return;
   }
 }
 
-void TimeChecker::OnRead(const std::shared_ptr<Partition>& partition, const Read& read) {
+void TimeChecker::OnRead(Partition& partition, const TimeCheck& check, const absl::Status& status) {
   QCHECK(reading_);
-  queued_.erase(partition.get());
-  if (absl::IsDataLoss(read.status) && partition->log() != nullptr) {
-    SkipTimeCheck(partition->maintenance().log());
-  }
-  if (!read.status.ok()) {
-    LOG(WARNING) << partition->log_name().DirectoryName()
-                 << ": times of old records not checked: " << read.status;
-  } else if (partition->maintenance().TakeTimeCheck(read.check)) {
+  if (absl::IsDataLoss(status) && partition.log() != nullptr)
+    SkipTimeCheck(partition.maintenance().log());
+  if (!status.ok()) {
+    LOG(WARNING) << partition.log_name().DirectoryName()
+                 << ": times of old records not checked: " << status;
+  } else if (partition.maintenance().TakeTimeCheck(check)) {
     Add(partition);  // the next piece, after the other partitions'
   }
-  // Nobody waits for it: most of the disk and the processor is for others.
-  loop_->RunAfter(kPause, guard_.Wrap([this] {
-    reading_ = false;
-    Next();
-  }));
 }
 
 }  // namespace quorate

@@ -8,43 +8,35 @@
 #pragma once
 
 #include <deque>
-#include <memory>
 #include <set>
 #include <utility>
 
 #include "absl/status/status.h"
-#include "base/blocking_pool.h"
 #include "base/guard.h"
+#include "broker/replica/partition_table.h"
 #include "storage/late_times.h"
 
 namespace quorate {
 
 class EventLoop;
 
-class Partition;
-
 class TimeChecker {
  public:
-  TimeChecker(EventLoop* loop, BlockingPool* pool) : loop_(loop), pool_(pool) {}
+  explicit TimeChecker(EventLoop* loop) : loop_(loop) {}
   TimeChecker(const TimeChecker&) = delete;
   TimeChecker& operator=(const TimeChecker&) = delete;
 
   // If a part of the partition's log is still unchecked, it is read when its turn comes.
-  void Add(const std::shared_ptr<Partition>& partition);
+  void Add(Partition& partition);
 
  private:
-  struct Read {
-    TimeCheck check;
-    absl::Status status;
-  };
   void Next();
-  void OnRead(const std::shared_ptr<Partition>& partition, const Read& read);
+  void OnRead(Partition& partition, const TimeCheck& check, const absl::Status& status);
 
   EventLoop* const loop_;
-  BlockingPool* const pool_;
-  std::deque<std::pair<const Partition*, std::weak_ptr<Partition>>> queue_;
-  std::set<const Partition*> queued_;  // in queue_, or being read
-  bool reading_ = false;               // or pausing after it
+  std::deque<std::pair<TopicPartition, PartitionRef>> queue_;
+  std::set<TopicPartition> queued_;  // in queue_, or being read
+  bool reading_ = false;             // or pausing after it
   Guard guard_;
 };
 

@@ -25,14 +25,15 @@
 namespace quorate {
 namespace {
 
+using Access = LogHandle::Access;
+
 // The log counts as able to grow once it has reserved this much, which is what one fetch brings.
 constexpr int64_t kSpaceToGoOn = 1 << 20;
 
 }  // namespace
 
-LogMaintenance::LogMaintenance(const std::shared_ptr<PartitionEnv>& env, Partition& partition,
-                               LogSeat& seat)
-    : env_(env.get()), partition_(partition), seat_(seat), shortage_(env, partition.id(), this) {}
+LogMaintenance::LogMaintenance(PartitionEnv* env, Partition& partition, LogHandle& handle)
+    : env_(env), partition_(partition), handle_(handle), shortage_(env, partition.id(), this) {}
 
 bool LogMaintenance::CanCompact() const {
   return log() != nullptr && partition_.config().compaction.has_value() &&
@@ -44,7 +45,7 @@ std::optional<CompactionNeed> LogMaintenance::NeedsCompaction() const {
   if (!CanCompact()) return std::nullopt;
   CompactionPolicy policy = *partition_.config().compaction;
   policy.bound = log()->producers().LastStableOffset(partition_.high_watermark());
-  policy.bound = std::min(policy.bound, seat_.first_logged());
+  policy.bound = std::min(policy.bound, handle_.first_logged());
   return log()->NeedsCompaction(policy, AgeNow(env_->loop->clock()));
 }
 
@@ -55,35 +56,36 @@ absl::StatusOr<std::shared_ptr<CompactionJob>> LogMaintenance::PrepareCompaction
   policy.bound = MUTANT("compact-uncommitted")
                      ? log()->end_offset()
                      : log()->producers().LastStableOffset(partition_.high_watermark());
-  policy.bound = std::min(policy.bound, seat_.first_logged());
+  policy.bound = std::min(policy.bound, handle_.first_logged());
   return log()->PrepareCompaction(policy, keys, AgeNow(env_->loop->clock()));
 }
 
-void LogMaintenance::SwapIn(std::shared_ptr<CompactionJob> job, LogSeat::SwapDone done) {
+void LogMaintenance::SwapIn(std::shared_ptr<CompactionJob> job, LogHandle::SwapDone done) {
   env_->loop->AssertOnLoop();
-  if (!CanCompact()) return done(absl::AbortedError("the replica is closed, or is being cut"));
-  const bool awaits_backup = env_->barriers.cleanup.is_closed();
-  if (!awaits_backup && seat_.job() == LogSeat::Job::kNone && !seat_.is_writing()) {
-    return seat_.Swap(job.get(), [job, done = std::move(done)](absl::Status status) mutable {
-      done(std::move(status));
+  handle_.Run(Access::kExclusive, [this, job = std::move(job),
+                                   done = std::move(done)](const Log* log) mutable {
+    if (log == nullptr || !CanCompact())
+      return done(absl::AbortedError("the replica is closed, or is being cut"));
+    if (!env_->barriers.cleanup.is_closed()) {
+      return handle_.Swap(job.get(), [job, done = std::move(done)](absl::Status status) mutable {
+        done(std::move(status));
+      });
+    }
+    env_->barriers.cleanup.Await([ref = partition_.ref(), job, done = std::move(done)]() mutable {
+      if (ref.get() == nullptr) return done(absl::AbortedError("the replica has left"));
+      ref.get()->maintenance().SwapIn(std::move(job), std::move(done));
     });
-  }
-  Task again = [this, job = std::move(job), done = std::move(done)]() mutable {
-    SwapIn(std::move(job), std::move(done));  // `done` keeps the partition alive
-  };
-  if (awaits_backup) return env_->barriers.cleanup.Await(std::move(again));
-  seat_.job() != LogSeat::Job::kNone ? seat_.WhenFree(std::move(again))
-                                     : seat_.WhenWritten(std::move(again));
+  });
 }
 
 void LogMaintenance::EndCompaction(std::shared_ptr<const CompactionJob> job) {
-  seat_.WhenWritten([this, job = std::move(job)] {
-    if (!CanCompact()) return;
-    seat_.Write(LogCompactor::End(log()->state(), *job, env_->loop->clock().WallNow()),
-                [this, job](const absl::Status& ended) {
-                  IgnoreError(ended, "it is compacted again");
-                  seat_.Flush();
-                });
+  handle_.Run(Access::kWrite, [this, job = std::move(job)](Log* log) {
+    if (log == nullptr || !CanCompact()) return;
+    handle_.Write(LogCompactor::End(log->state(), *job, env_->loop->clock().WallNow()),
+                  [this, job](const absl::Status& ended) {
+                    IgnoreError(ended, "it is compacted again");
+                    handle_.Flush();
+                  });
   });
 }
 
@@ -96,21 +98,22 @@ bool LogMaintenance::CanDelete() const {
 
 void LogMaintenance::RunRetention() {
   if (!CanDelete()) return;
-  env_->times->Add(partition_.shared_from_this());
+  env_->times->Add(partition_);
   log()->producers().Expire(AgeNow(env_->loop->clock()));
   log()->state().segments.CloseSealed();  // or each log that was ever read would keep its mappings
   DeleteOldSegments();
 }
 
 void LogMaintenance::DeleteOldSegments() {
-  if (!CanDelete() || log()->segment_count() == 0) return;
-  if (seat_.is_writing()) {
-    if (std::exchange(delete_after_write_, true)) return;
-    return seat_.WhenWritten([this] {
-      delete_after_write_ = false;
-      DeleteOldSegments();
-    });
-  }
+  if (!CanDelete() || log()->segment_count() == 0 || std::exchange(is_deletion_queued_, true))
+    return;
+  handle_.Run(Access::kWrite, [this](const Log* log) {
+    is_deletion_queued_ = false;
+    log != nullptr&& CanDelete() ? BeginDeletion() : DeleteOldSegments();
+  });
+}
+
+void LogMaintenance::BeginDeletion() {
   // A follower deletes what its leader did: else each replica would go its own way, and records
   // that are there would be gone with the next leader.
   RetentionPolicy policy;
@@ -125,11 +128,11 @@ void LogMaintenance::DeleteOldSegments() {
         partition_.config().intake.after_max_ms > ClusterClock::kMostAhead.count();
   }
   policy.bound = partition_.high_watermark();
-  seat_.Write(LogRetention::DeleteOldSegments(log()->state(), policy, AgeNow(env_->loop->clock()),
-                                              may_decide),
-              [this, start = log()->log_start_offset()](absl::StatusOr<RemovalJob> job) {
-                OnDeleted(start, std::move(job));
-              });
+  handle_.Write(LogRetention::DeleteOldSegments(log()->state(), policy, AgeNow(env_->loop->clock()),
+                                                may_decide),
+                [this, start = log()->log_start_offset()](absl::StatusOr<RemovalJob> job) {
+                  OnDeleted(start, std::move(job));
+                });
 }
 
 void LogMaintenance::OnDeleted(Offset start_before, absl::StatusOr<RemovalJob> job) {
@@ -138,27 +141,22 @@ void LogMaintenance::OnDeleted(Offset start_before, absl::StatusOr<RemovalJob> j
   }
   if (!job.ok()) {
     LOG(ERROR) << partition_.log_name().DirectoryName() << ": retention: " << job.status();
-    partition_.CheckLog();
     return;
   }
   // A checkpoint has the log start offset only up to the flushed end.
   if (partition_.config().flush_before_ack &&
-      log()->flushed_end_offset() < log()->log_start_offset() && !partition_.Is<replica::Leaving>())
-    seat_.Flush();
-  if (log()->snapshot_pending() && !partition_.Is<replica::Leaving>()) {
+      log()->flushed_end_offset() < log()->log_start_offset())
+    handle_.Flush();
+  if (log()->snapshot_pending()) {
     delete_after_flush_ = true;
-    seat_.Flush();
+    handle_.Flush();
   }
 
   env_->retention_log->Note(partition_.log_name().topic, partition_.log_name().partition,
                             job->deleted);
   if (job->empty()) return;
-  env_->logs->checkpoints().MarkDirty(partition_.shared_from_this());
-  seat_.directory()->pool()->Run(
-      [job = *std::move(job), name = partition_.log_name().DirectoryName()] {
-        const absl::Status status = job.Run();
-        if (!status.ok()) LOG(WARNING) << name << ": old segments not removed: " << status;
-      });
+  partition_.MarkDirty();
+  handle_.RemoveSegments(*std::move(job));
 }
 
 void LogMaintenance::Trim(const TrimQuery& query, TrimDone done) {
@@ -175,7 +173,7 @@ void LogMaintenance::Trim(const TrimQuery& query, TrimDone done) {
                                            partition_.high_watermark().value()));
   }
   if (!status.ok()) return done({std::move(status), kNoOffset});
-  const absl::StatusOr<bool> raised = LogRetention::RaiseStart(seat_.log()->state(), before);
+  const absl::StatusOr<bool> raised = LogRetention::RaiseStart(handle_.log()->state(), before);
   if (!raised.ok()) {
     return done(
         {kafka::KafkaStatus(kafka::KafkaError::kKafkaStorageError, raised.status().ToString()),
@@ -190,7 +188,7 @@ void LogMaintenance::Trim(const TrimQuery& query, TrimDone done) {
       });
   if (*raised) {
     DeleteOldSegments();  // those that lie wholly below
-    env_->logs->checkpoints().MarkDirty(partition_.shared_from_this());
+    partition_.MarkDirty();
     env_->logs->checkpoints().Write();
     partition_.reads().watches().WakeAll();  // the followers are to hear of it
   }
@@ -205,49 +203,55 @@ bool LogMaintenance::TakeTimeCheck(const TimeCheck& check) {
                << batch.next;
   }
   const bool taken = log()->times().Take(check);
-  seat_.Flush();
+  handle_.Flush();
   return taken;
 }
 
 void LogMaintenance::AdoptProducers(const SharedBytes& trimmed, Task done) {
   absl::StatusOr<ProducerStateTable> table = ProducerStateTable::Parse(trimmed.view());
   if (!table.ok()) return;  // The replica asks again.
-  seat_.WhenWritten([this, table = *std::move(table), done = std::move(done)]() mutable {
-    if (log() == nullptr || partition_.Is<replica::Leaving>()) return;
-    seat_.log()->producers().AdoptTrimmed(table);
-    done();
-  });
+  handle_.Run(Access::kWrite,
+              [table = *std::move(table), done = std::move(done)](Log* log) mutable {
+                if (log == nullptr) return;
+                log->producers().AdoptTrimmed(table);
+                done();
+              });
 }
 
 // --- Repairs ---
 
-void LogMaintenance::Repair(const ScrubPlace& place, std::string batches, LogSeat::JobDone done) {
-  seat_.WhenWritten([this, place, batches = std::move(batches), done = std::move(done)]() mutable {
-    if (log() == nullptr || partition_.Is<replica::Leaving>())
-      return done(absl::AbortedError("the replica is closed"));
-    seat_.Write(LogScrubber::Mend(log()->state(), place, std::move(batches)),
-                [this, done = std::move(done)](
-                    const absl::StatusOr<std::shared_ptr<File>>& to_sync) mutable {
-                  partition_.lifecycle().NoteRewritten(Offset(0));
-                  if (to_sync.ok()) OnRepaired(*to_sync);
-                  done(to_sync.status());
-                });
+void LogMaintenance::Repair(const ScrubPlace& place, std::string batches, LogHandle::JobDone done) {
+  handle_.Run(Access::kWrite, [this, place, batches = std::move(batches),
+                               done = std::move(done)](Log* log) mutable {
+    if (log == nullptr) return done(absl::AbortedError("the replica is closed"));
+    handle_.Write(LogScrubber::Mend(log->state(), place, std::move(batches)),
+                  [this, done = std::move(done)](
+                      const absl::StatusOr<std::shared_ptr<File>>& to_sync) mutable {
+                    partition_.lifecycle().NoteRewritten(Offset(0));
+                    to_sync.ok() ? OnRepaired(*to_sync, std::move(done)) : done(to_sync.status());
+                  });
   });
 }
 
-void LogMaintenance::OnRepaired(const std::shared_ptr<File>& to_sync) {
+void LogMaintenance::OnRepaired(const std::shared_ptr<File>& to_sync, LogHandle::JobDone done) {
   partition_.lifecycle().damage().OnMended();
   partition_.reads().OnRepaired();
-  if (to_sync == nullptr) return seat_.Flush();
-  seat_.directory()->pool()->Run([to_sync] {
-    const absl::Status synced = to_sync->Sync();
-    if (!synced.ok()) LOG(ERROR) << "cannot sync the repaired batches: " << synced;
-  });
+  if (to_sync == nullptr) {
+    handle_.Flush();
+    return done(absl::OkStatus());
+  }
+  LogDirectory* const directory = handle_.directory();
+  directory->Submit(
+      DiskJob::kFiles, [to_sync] { return to_sync->Sync(); },
+      [directory, done = std::move(done)](const absl::Status& synced) mutable {
+        if (IsDiskError(synced)) directory->Fail(synced);
+        done(synced);
+      });
 }
 
 // --- Full disks ---
 
-const PartitionState& LogMaintenance::state() const { return partition_.state(); }
+const PartitionState& LogMaintenance::metadata() const { return partition_.metadata(); }
 
 bool LogMaintenance::MayLeaveIsr() const {
   return !partition_.appends().is_writing() && partition_.leader().OthersHoldAll();
@@ -255,15 +259,17 @@ bool LogMaintenance::MayLeaveIsr() const {
 
 bool LogMaintenance::FindsSpace() {
   if (partition_.Is<replica::Offline, replica::Leaving>()) return true;
-  if (log() == nullptr || seat_.lacks_space()) return false;
-  seat_.WhenWritten([this] {
-    if (log() == nullptr || partition_.Is<replica::Leaving>() || !shortage_.lasts()) return;
-    seat_.Write(LogAppender::ReserveSpace(log()->state(), kSpaceToGoOn),
-                [this](const absl::Status& reserved) {
-                  if (absl::IsResourceExhausted(reserved))
-                    return env_->logs->restorable().AskForSpace();
-                  if (!seat_.lacks_space()) shortage_.End();
-                });
+  if (log() == nullptr || handle_.lacks_space()) return false;
+  if (std::exchange(is_space_check_queued_, true)) return false;
+  handle_.Run(Access::kWrite, [this](Log* log) {
+    is_space_check_queued_ = false;
+    if (log == nullptr || !shortage_.lasts()) return;
+    handle_.Write(LogAppender::ReserveSpace(log->state(), kSpaceToGoOn),
+                  [this](const absl::Status& reserved) {
+                    if (absl::IsResourceExhausted(reserved))
+                      return env_->logs->restorable().AskForSpace();
+                    if (!handle_.lacks_space()) shortage_.End();
+                  });
   });
   return !shortage_.lasts();
 }

@@ -14,7 +14,7 @@
 #include <utility>
 
 #include "broker/replica/maintenance/space_shortage.h"
-#include "broker/replica/partition/log_seat.h"
+#include "broker/replica/partition/log_handle.h"
 #include "broker/replica/replica_requests.h"
 
 namespace quorate {
@@ -25,7 +25,7 @@ class Partition;
 class LogMaintenance final : private SpaceShortage::Owner {
  public:
   // `partition` owns this object, and keeps the other arguments alive.
-  LogMaintenance(const std::shared_ptr<PartitionEnv>& env, Partition& partition, LogSeat& seat);
+  LogMaintenance(PartitionEnv* env, Partition& partition, LogHandle& handle);
 
   // nullopt: the topic is not compacted, or the log cannot be compacted now.
   std::optional<CompactionNeed> NeedsCompaction() const;
@@ -34,7 +34,7 @@ class LogMaintenance final : private SpaceShortage::Owner {
   // Replaces segments of the log by the one that `job` has rewritten, between two flushes. `done`
   // may run at once.
   // ERRORS: kAborted (the log was cut or replaced, or has left); else as SwapJob::Run.
-  void SwapIn(std::shared_ptr<CompactionJob> job, LogSeat::SwapDone done);
+  void SwapIn(std::shared_ptr<CompactionJob> job, LogHandle::SwapDone done);
   void EndCompaction(std::shared_ptr<const CompactionJob> job);
 
   void RunRetention();
@@ -43,8 +43,9 @@ class LogMaintenance final : private SpaceShortage::Owner {
   // Deletes the oldest records of a leader, up to the high watermark at most. `done` runs once the
   // in-sync replicas have deleted them too.
   void Trim(const TrimQuery& query, TrimDone done);
-  // Replaces corrupt batches by those of another replica. See Log::Mend.
-  void Repair(const ScrubPlace& place, std::string batches, LogSeat::JobDone done);
+  // Replaces corrupt batches by those of another replica. See Log::Mend. A failed sync of them
+  // fails the directory.
+  void Repair(const ScrubPlace& place, std::string batches, LogHandle::JobDone done);
   SpaceShortage& shortage() { return shortage_; }
   // False if the check had no effect.
   bool TakeTimeCheck(const TimeCheck& check);
@@ -53,7 +54,7 @@ class LogMaintenance final : private SpaceShortage::Owner {
     if (std::exchange(delete_after_flush_, false)) DeleteOldSegments();
   }
 
-  Log* log() const { return seat_.log(); }  // null unless it is open
+  Log* log() const { return handle_.log(); }  // null unless it is open
 
   // Learns of producers whose batches are deleted from another replica, to recognize their
   // retries. `trimmed`: see FetchPartitionResult. `done` runs once appends are judged with them.
@@ -61,23 +62,25 @@ class LogMaintenance final : private SpaceShortage::Owner {
 
  private:
   // SpaceShortage::Owner
-  const PartitionState& state() const override;
+  const PartitionState& metadata() const override;
   bool MayLeaveIsr() const override;
   bool FindsSpace() override;
   void OnSpaceChecked() override;
 
   // `to_sync`: as the result of Log::Mend.
-  void OnRepaired(const std::shared_ptr<File>& to_sync);
+  void OnRepaired(const std::shared_ptr<File>& to_sync, LogHandle::JobDone done);
   bool CanCompact() const;
   // True if retention may check the log now.
   bool CanDelete() const;
+  void BeginDeletion();
   void OnDeleted(Offset start_before, absl::StatusOr<RemovalJob> job);
 
   PartitionEnv* const env_;
   Partition& partition_;
-  LogSeat& seat_;
+  LogHandle& handle_;
   SpaceShortage shortage_;
-  bool delete_after_write_ = false;
+  bool is_deletion_queued_ = false;
+  bool is_space_check_queued_ = false;
   bool delete_after_flush_ = false;  // an old segment can be deleted after a flush
 };
 

@@ -15,34 +15,23 @@ namespace quorate {
 using kafka::KafkaError;
 using kafka::KafkaStatus;
 
-Partition::Partition(std::shared_ptr<PartitionEnv> env, LogName name, ReplicaConfig config,
-                     bool found_at_start)
-    : env_(std::move(env)),
+Partition::Partition(PartitionEnv* env, LogName name, ReplicaConfig config, bool found_at_start)
+    : env_(env),
       name_(std::move(name)),
       id_{name_.topic_id, name_.partition},
       traffic_(env_->traffic.For(id_.topic_id)),
       config_(config),
-      lifecycle_(env_, *this, seat_, found_at_start),
-      seat_(env_, name_, config_, lifecycle_.current(), this),
-      maintenance_(env_, *this, seat_),
-      leader_(env_, id_, seat_, config_, lifecycle_.current(), this),
-      follower_(env_.get(), *this, seat_),
-      appends_(env_.get(), *this, seat_, traffic_.get()),
-      reads_(env_, *this, seat_, traffic_.get()) {}
-
-Partition::~Partition() {
-  if (env_->alive) CancelTimers();
-}
-
-void Partition::CancelTimers() {
-  seat_.CancelTimers();
-  leader_.CancelTimers();
-  maintenance_.shortage().CancelTimers();
-}
+      lifecycle_(env_, *this, handle_, found_at_start),
+      handle_(env_, name_, config_, lifecycle_.current(), this),
+      maintenance_(env_, *this, handle_),
+      leader_(env_, id_, handle_, config_, lifecycle_.current(), this),
+      follower_(env_, *this, handle_),
+      appends_(env_, *this, handle_, traffic_.get()),
+      reads_(env_, *this, handle_, traffic_.get()) {}
 
 const std::string& Partition::directory() const {
   static const std::string* const kUnknown = new std::string();
-  return seat_.directory() == nullptr ? *kUnknown : seat_.directory()->path();
+  return handle_.directory() == nullptr ? *kUnknown : handle_.directory()->path();
 }
 
 absl::Status Partition::CheckLeader(LeaderEpoch current_leader_epoch) const {
@@ -52,7 +41,7 @@ absl::Status Partition::CheckLeader(LeaderEpoch current_leader_epoch) const {
 }
 
 absl::Status Partition::CheckEpochAndRole(LeaderEpoch current_leader_epoch) const {
-  const LeaderEpoch known = state().leader_epoch;
+  const LeaderEpoch known = metadata().leader_epoch;
   if (current_leader_epoch != kNoLeaderEpoch && known != kNoLeaderEpoch) {
     if (current_leader_epoch < known) return KafkaStatus(KafkaError::kFencedLeaderEpoch);
     if (current_leader_epoch > known) return KafkaStatus(KafkaError::kUnknownLeaderEpoch);
@@ -80,53 +69,32 @@ void Partition::UpdateConfig(const ReplicaConfig& config) {
   env_->loop->AssertOnLoop();
   config_ = config;
   if (log() == nullptr) return;
-  seat_.log()->UpdateConfig(config_.log);
-  seat_.FlushInTime();
+  handle_.log()->UpdateConfig(config_.log);
+  handle_.FlushInTime();
   if (!Is<replica::Leading>()) return;
-  if (seat_.MustFlush(log()->end_offset())) seat_.MakeDurable();
+  if (handle_.MustFlush(log()->end_offset())) handle_.MakeDurable();
   leader_.AdvanceHighWatermark();
   leader_.OnIsrChanged();
 }
 
-void Partition::CheckLog() {
-  const absl::Status failure = seat_.TakeFailure();
-  if (!failure.ok() && seat_.directory() != nullptr) seat_.directory()->Fail(failure);
-}
-
 void Partition::OnFlushed(const absl::Status& status) {
-  if (lifecycle_.damage().found() && Is<replica::Offline>()) {
-    CheckLog();
-    return lifecycle_.MaybeReplaceLog();
-  }
-  if (seat_.lacks_space()) {
+  if (handle_.lacks_space()) {
     // The records are flushed, but the files beside them lacked space. Until these are written, the
     // records do not count as flushed.
     maintenance_.shortage().Begin(status);
-    // A fetcher waits with all of its partitions.
-    if (Is<replica::Following>()) seat_.StopWaiting();
-    seat_.RepeatFlush();
-    return;
+    return follower_.MaybeResumeFetch();
   }
-  if (!status.ok()) {
-    CheckLog();
-    lifecycle_.GoOffline(status);
-    return;
-  }
-  env_->logs->checkpoints().MarkDirty(shared_from_this());
+  if (!status.ok()) return lifecycle_.GoOffline(status);
+  MarkDirty();
   maintenance_.OnFlushed();
-  std::vector<Task> ready = seat_.TakeFlushed(/*all=*/!Is<replica::Following>());
-  if (Is<replica::Leading>() && seat_.MustFlush(log()->end_offset())) seat_.MakeDurable();
-  seat_.FlushInTime();
-  leader_.AdvanceHighWatermark();
-  for (Task& task : ready) task();
-  leader_.OnFlushed();
+  if (Is<replica::Leading>() && handle_.MustFlush(log()->end_offset())) handle_.MakeDurable();
+  handle_.FlushInTime();
+  OnLogged();
 }
 
 void Partition::OnLogged() {
-  if (Is<replica::Offline>()) return seat_.StopWaiting();
-  std::vector<Task> ready = seat_.TakeLogged();
   leader_.AdvanceHighWatermark();
-  for (Task& task : ready) task();
+  follower_.MaybeResumeFetch();
   leader_.OnFlushed();
 }
 
@@ -136,8 +104,8 @@ void Partition::SetHighWatermark(Offset high_watermark) {
   high_watermark_ = high_watermark;
   QCHECK_LE(log()->log_start_offset(), high_watermark_);
   QCHECK_LE(high_watermark_, log()->end_offset());
-  seat_.log()->producers().ForgetDecided(high_watermark);
-  env_->logs->checkpoints().MarkDirty(shared_from_this());
+  handle_.log()->producers().ForgetDecided(high_watermark);
+  MarkDirty();
   env_->observers->OnHighWatermarkMoved(*this);
   reads_.watches().OnHighWatermark(high_watermark_);
   leader_.OnHighWatermark();
@@ -147,12 +115,12 @@ std::optional<PartitionPositions> Partition::Positions() const {
   if (log() == nullptr) return std::nullopt;
   PartitionPositions positions;
   positions.is_leader = Is<replica::Leading>();
-  positions.leader_epoch = state().leader_epoch;
+  positions.leader_epoch = metadata().leader_epoch;
   positions.log_start_offset = log()->log_start_offset();
   positions.high_watermark = high_watermark_;
   positions.last_stable_offset = log()->producers().LastStableOffset(high_watermark_);
   positions.flushed_end_offset = log()->flushed_end_offset();
-  positions.durable_end_offset = seat_.durable_end();
+  positions.durable_end_offset = handle_.durable_end();
   positions.end_offset = log()->end_offset();
   return positions;
 }
@@ -168,20 +136,15 @@ std::optional<LogPositions> Partition::CheckpointPositions() const {
 }
 
 void Partition::OnCheckpointed(uint64_t truncation_count) {
-  if (!env_->alive || log() == nullptr || !log()->state().truncation_mark.has_value()) return;
-  seat_.WhenWritten([this, truncation_count, identity = log()->state().identity] {
-    if (log() == nullptr || Is<replica::Leaving>() || log()->state().identity != identity) return;
-    seat_.Write(
-        LogTruncator::ForgetMark(seat_.log()->state(), truncation_count),
-        [](const absl::Status& status) { IgnoreError(status, "the next checkpoint tries again"); });
-  });
-}
-
-Task Partition::WhileAlive(Task task) {
-  return [this, weak = weak_from_this(), task = std::move(task)]() mutable {
-    const std::shared_ptr<Partition> self = weak.lock();
-    if (self != nullptr && env_->alive) task();
-  };
+  if (log() == nullptr || !log()->state().truncation_mark.has_value()) return;
+  handle_.Run(LogHandle::Access::kWrite,
+              [this, truncation_count, identity = log()->state().identity](Log* log) {
+                if (log == nullptr || log->state().identity != identity) return;
+                handle_.Write(LogTruncator::ForgetMark(log->state(), truncation_count),
+                              [](const absl::Status& status) {
+                                IgnoreError(status, "the next checkpoint tries again");
+                              });
+              });
 }
 
 }  // namespace quorate

@@ -4,12 +4,15 @@
 // which exist in every state, and connects the parts that do the work:
 //
 //   ReplicaLifecycle  the replica's state (replica_state.h) and all transitions; start there
-//   LogSeat           the log, and the write and the job that currently use it
+//   LogHandle           the log, and the queue in which writes and jobs wait for it
 //   LeaderRole        the ISR, and the requests that wait for the followers
 //   FollowerRole      fetches from the leader, and its responses
 //   PartitionAppends  produce requests
 //   PartitionReads    fetch requests and offset lookups
 //   LogMaintenance    compaction, retention, repairs and full disks
+//
+// AssignedReplicas is its only owner, and destroys it in a task of its own once its log is idle.
+// Tasks and jobs reach it through its guard, and never keep it alive.
 //
 // Thread-compatible: owned by the data loop.
 #pragma once
@@ -19,7 +22,7 @@
 #include <optional>
 #include <string>
 
-#include "base/task.h"
+#include "base/guard.h"
 #include "broker/replica/follower/follower_role.h"
 #include "broker/replica/leader/leader_role.h"
 #include "broker/replica/partition/log_maintenance.h"
@@ -30,18 +33,17 @@
 namespace quorate {
 
 class Partition final : public CheckpointSource,
-                        public std::enable_shared_from_this<Partition>,
-                        private LogSeat::Owner,
+                        private LogHandle::Owner,
                         private LeaderRole::Owner {
  public:
   // `found_at_start`: the broker had this replica before.
-  Partition(std::shared_ptr<PartitionEnv> env, LogName name, ReplicaConfig config,
-            bool found_at_start = false);
-  ~Partition() override;
+  Partition(PartitionEnv* env, LogName name, ReplicaConfig config, bool found_at_start = false);
 
+  PartitionRef ref() { return {this, guard_}; }
+  const Guard& guard() const { return guard_; }
   ReplicaLifecycle& lifecycle() { return lifecycle_; }
   const ReplicaLifecycle& lifecycle() const { return lifecycle_; }
-  const LogSeat& seat() const { return seat_; }
+  const LogHandle& handle() const { return handle_; }
   LeaderRole& leader() { return leader_; }
   FollowerRole& follower() { return follower_; }
   PartitionAppends& appends() { return appends_; }
@@ -57,11 +59,11 @@ class Partition final : public CheckpointSource,
     return lifecycle_.current().Is<States...>();
   }
   // The partition's newest metadata: its leader, epochs, ISR and directories.
-  const PartitionState& state() const { return lifecycle_.state(); }
-  LeaderHint hint() const { return {state().leader, state().leader_epoch}; }
+  const PartitionState& metadata() const { return lifecycle_.metadata(); }
+  LeaderHint hint() const { return {metadata().leader, metadata().leader_epoch}; }
   Offset high_watermark() const override { return high_watermark_; }
   // Null while the log is closed or the pool has it.
-  const Log* log() const { return seat_.log(); }
+  const Log* log() const { return handle_.log(); }
   // Null unless the replica is Leading.
   const LeaderState* leader_state() const { return leader_.state(); }
   // The path of the log directory; empty if it is unknown.
@@ -72,8 +74,6 @@ class Partition final : public CheckpointSource,
   absl::Status CheckLeader(LeaderEpoch current_leader_epoch) const;
 
   void UpdateConfig(const ReplicaConfig& config);
-  // Call it before PartitionEnv::alive turns false: tasks may keep this object alive for longer.
-  void CancelTimers();
 
   // --- For the parts ---
 
@@ -84,17 +84,14 @@ class Partition final : public CheckpointSource,
   void ResetHighWatermark(Offset high_watermark) { high_watermark_ = high_watermark; }
   // The response to an append that is rejected for `why`.
   AppendOutcome Refusal(absl::Status why) const override;
-  // Fails the whole log directory if the log has reported an I/O error.
-  void CheckLog();
-  // Wraps `task`, so that it runs only while this partition exists.
-  Task WhileAlive(Task task);
+  // Its positions have moved, and go into the next checkpoint.
+  void MarkDirty() { env_->logs->checkpoints().MarkDirty(this, guard_); }
 
  private:
   // CheckpointSource
   std::optional<LogPositions> CheckpointPositions() const override;
   void OnCheckpointed(uint64_t truncation_count) override;
-  // LogSeat::Owner, LeaderRole::Owner
-  std::shared_ptr<void> Hold() override { return shared_from_this(); }
+  // LogHandle::Owner, LeaderRole::Owner
   void OnFlushed(const absl::Status& status) override;
   void OnLogged() override;
   ListOffsetsOutcome OffsetFor(const ListOffsetsQuery& query) const override;
@@ -103,7 +100,7 @@ class Partition final : public CheckpointSource,
   // As CheckLeader, but an Offline replica is treated like any other that does not lead.
   absl::Status CheckEpochAndRole(LeaderEpoch current_leader_epoch) const;
 
-  const std::shared_ptr<PartitionEnv> env_;
+  PartitionEnv* const env_;
   const LogName name_;
   const TopicPartition id_;
   const std::shared_ptr<TopicTraffic> traffic_;  // shared with the topic's other partitions
@@ -111,12 +108,13 @@ class Partition final : public CheckpointSource,
   Offset high_watermark_{0};  // In [log start offset, log end offset] while the log is open.
 
   ReplicaLifecycle lifecycle_;
-  LogSeat seat_;
+  LogHandle handle_;
   LogMaintenance maintenance_;
   LeaderRole leader_;
   FollowerRole follower_;
   PartitionAppends appends_;
   PartitionReads reads_;
+  Guard guard_;
 };
 
 }  // namespace quorate

@@ -120,37 +120,37 @@ struct PartitionAppends::LeaderWrite {
   WriteQueue::Ticket staged;
 };
 
-PartitionAppends::PartitionAppends(PartitionEnv* env, Partition& partition, LogSeat& seat,
+PartitionAppends::PartitionAppends(PartitionEnv* env, Partition& partition, LogHandle& handle,
                                    TopicTraffic* traffic)
     : env_(env),
       partition_(partition),
-      seat_(seat),
+      handle_(handle),
       traffic_(traffic),
       queue_(env->loop,
              {env->validation_pool != nullptr ? env->validation_pool : env->pool,
               env->validation_pool != nullptr},
              [this] {
-               if (env_->alive && !partition_.Is<replica::Leaving>()) ScheduleDrain();
-             }) {}
+               if (!partition_.Is<replica::Leaving>()) ScheduleDrain();
+             }),
+      stall_timer_(env->loop) {}
 
 void PartitionAppends::Append(AppendRequest request, AppendDone done) {
   env_->loop->AssertOnLoop();
-  LogDirectory* const disk = seat_.directory();
+  LogDirectory* const disk = handle_.directory();
   WriteQueue::Ticket ticket =
       disk == nullptr ? nullptr : disk->writes().Hold(static_cast<int64_t>(request.batches.size()));
   queue_.Add(std::move(request), std::move(done), std::move(ticket));
-  if (!partition_.lifecycle().current().is_between_roles() || seat_.is_writing()) ScheduleDrain();
+  if (!partition_.lifecycle().current().is_between_roles() || handle_.is_writing()) ScheduleDrain();
 }
 
 void PartitionAppends::ScheduleDrain() {
   if (is_posted_) return;
   is_posted_ = true;
-  Task drain = [hold = partition_.shared_from_this()] {
-    PartitionAppends& self = hold->appends();
-    self.is_posted_ = false;
-    if (self.env_->alive) self.Drain();
-  };
-  LogDirectory* const disk = seat_.directory();
+  Task drain = partition_.guard().Wrap([this] {
+    is_posted_ = false;
+    Drain();
+  });
+  LogDirectory* const disk = handle_.directory();
   disk == nullptr ? env_->loop->Post(std::move(drain)) : disk->writes().Admit(std::move(drain));
 }
 
@@ -159,7 +159,7 @@ absl::Status PartitionAppends::CheckAppend(const AppendQueue::Entry& append, Wal
   if (!request.refusal.ok()) return request.refusal;
   if (!partition_.Is<replica::Leading>()) return partition_.CheckLeader(kNoLeaderEpoch);
   if (request.expected_epoch != kNoLeaderEpoch &&
-      request.expected_epoch != partition_.state().leader_epoch) {
+      request.expected_epoch != partition_.metadata().leader_epoch) {
     return KafkaStatus(KafkaError::kNotLeaderOrFollower);
   }
   const SpaceShortage& shortage = partition_.maintenance().shortage();
@@ -193,7 +193,7 @@ absl::Status PartitionAppends::CheckBatch(const AppendQueue::Entry& append, Wall
 
 void PartitionAppends::NoteRejected(const AppendQueue::Entry& append, const absl::Status& why) {
   if (log() == nullptr || append.request.origin != AppendOrigin::kClient) return;
-  seat_.log()->producers().NoteRefused(append.request.batches.view(), append.request.connection);
+  handle_.log()->producers().NoteRefused(append.request.batches.view(), append.request.connection);
   const KafkaError error = kafka::ErrorFor(why);
   // A new partition returns the latter two errors as a matter of course.
   const bool may_reorder =
@@ -209,14 +209,15 @@ void PartitionAppends::Reject(AppendQueue::Entry& append, absl::Status why) {
 }
 
 bool PartitionAppends::AwaitWriter() {
-  WriteQueue& queue = seat_.directory()->writes();
-  if (!seat_.is_writing() && queue.HasRoom()) return false;
+  WriteQueue& queue = handle_.directory()->writes();
+  if (!handle_.is_writing() && queue.HasRoom()) return false;
   if (!std::exchange(awaits_writer_, true)) {
-    Task drain = partition_.WhileAlive([this] {
+    const auto drain = [this](const Log* = nullptr) {
       awaits_writer_ = false;
       Drain();
-    });
-    seat_.is_writing() ? seat_.WhenWritten(std::move(drain)) : queue.WhenRoom(std::move(drain));
+    };
+    handle_.is_writing() ? handle_.Run(LogHandle::Access::kWrite, drain)
+                         : queue.WhenRoom(partition_.guard().Wrap(drain));
   }
   if (queue.MustReject()) {
     const absl::Status why =
@@ -226,11 +227,8 @@ bool PartitionAppends::AwaitWriter() {
       NoteRejected(append, why);
       Reject(append, why);
     }
-  } else if (queue.is_limited() && !std::exchange(awaits_timer_, true)) {
-    env_->loop->RunAfter(WriteQueue::kStallAfter / 2, partition_.WhileAlive([this] {
-      awaits_timer_ = false;
-      Drain();
-    }));
+  } else if (queue.is_limited() && !stall_timer_.is_set()) {
+    stall_timer_.RunAfter(WriteQueue::kStallAfter / 2, [this] { Drain(); });
   }
   return true;
 }
@@ -239,14 +237,14 @@ void PartitionAppends::Drain() {
   if (queue_.empty()) return;
   const ReplicaState& current = partition_.lifecycle().current();
   const bool waits =
-      partition_.Is<replica::Leading>() || (current.is_between_roles() && seat_.is_writing());
+      partition_.Is<replica::Leading>() || (current.is_between_roles() && handle_.is_writing());
   if ((waits && AwaitWriter()) || current.is_between_roles()) return;
   const auto write = std::make_shared<LeaderWrite>();
   // A replica that does not lead rejects them unread.
-  write->appends =
-      partition_.Is<replica::Leading>()
-          ? queue_.Take(&partition_.config().intake, seat_.directory()->writes().max_staged_bytes())
-          : queue_.Take(nullptr);
+  write->appends = partition_.Is<replica::Leading>()
+                       ? queue_.Take(&partition_.config().intake,
+                                     handle_.directory()->writes().max_staged_bytes())
+                       : queue_.Take(nullptr);
   traffic_->appends += std::ssize(write->appends);
   const AgeNow now(env_->loop->clock());
   std::vector<std::pair<AppendQueue::Entry, absl::Status>> refused;
@@ -255,7 +253,7 @@ void PartitionAppends::Drain() {
     if (status.ok()) {
       write->pieces.push_back(PieceOf(append, partition_.config().intake));
       write->pieces.back().may_be_reordered =
-          partition_.state().leader_epoch > LeaderEpoch(0) || queue_.had_retriable_error();
+          partition_.metadata().leader_epoch > LeaderEpoch(0) || queue_.had_retriable_error();
       continue;
     }
     NoteRejected(append, status);
@@ -272,12 +270,12 @@ void PartitionAppends::StartWrite(const std::shared_ptr<LeaderWrite>& write, con
   int64_t bytes = 0;
   for (const LeaderAppend& piece : write->pieces)
     bytes += static_cast<int64_t>(piece.batches.size());
-  write->staged = seat_.directory()->writes().Stage(bytes);
+  write->staged = handle_.directory()->writes().Stage(bytes);
   write->end_before = log()->end_offset();
   write_ = write;
-  seat_.Write(LogAppender::AsLeader(seat_.log()->state(), write->pieces,
-                                    partition_.state().leader_epoch, now),
-              [this, write](const LogAppender::Results& results) { OnWritten(*write, results); });
+  handle_.Write(LogAppender::AsLeader(handle_.log()->state(), write->pieces,
+                                      partition_.metadata().leader_epoch, now),
+                [this, write](const LogAppender::Results& results) { OnWritten(*write, results); });
   if (MUTANT("ack-before-write") && write->appends.size() == 1)
     AcknowledgeStaged(*log(), write->appends.front());
 }
@@ -309,9 +307,9 @@ void PartitionAppends::OnWritten(LeaderWrite& write,
     log()->TrustAppended(env_->loop->Now());
     partition_.reads().watches().OnAppend();
   }
-  if (rolled || BUGGIFY("broker.flush_early", 0.1)) seat_.Flush();
-  if (seat_.MustFlush(log()->end_offset())) seat_.MakeDurable();
-  seat_.FlushInTime();
+  if (rolled || BUGGIFY("broker.flush_early", 0.1)) handle_.Flush();
+  if (handle_.MustFlush(log()->end_offset())) handle_.MakeDurable();
+  handle_.FlushInTime();
   bool awaits_replicas = false;
   for (size_t i = 0; i < appends.size(); ++i) {
     awaits_replicas = awaits_replicas || appends[i].request.acks == -1;
@@ -320,7 +318,6 @@ void PartitionAppends::OnWritten(LeaderWrite& write,
   // The ISR may have shrunk during the write.
   if (awaits_replicas && leader.leads() && !leader.HasMinIsr()) leader.OnIsrChanged();
   leader.AfterAppend();
-  partition_.CheckLog();
 }
 
 void PartitionAppends::OnAppended(AppendQueue::Entry&& append,

@@ -15,6 +15,7 @@
 
 #include "broker/replica/leader/append_queue.h"
 #include "broker/replica/leader/leader_role.h"
+#include "broker/replica/timer.h"
 
 namespace quorate {
 
@@ -24,7 +25,8 @@ class Partition;
 class PartitionAppends {
  public:
   // `partition` owns this object, and keeps the other arguments alive.
-  PartitionAppends(PartitionEnv* env, Partition& partition, LogSeat& seat, TopicTraffic* traffic);
+  PartitionAppends(PartitionEnv* env, Partition& partition, LogHandle& handle,
+                   TopicTraffic* traffic);
 
   // See ReplicaApi::Append.
   void Append(AppendRequest request, AppendDone done);
@@ -41,7 +43,7 @@ class PartitionAppends {
   // The appends of one write.
   struct LeaderWrite;
 
-  const Log* log() const { return seat_.log(); }
+  const Log* log() const { return handle_.log(); }
   void ScheduleDrain();
   void Drain();
   // Returns true, and has Drain called again, if the log or its directory is busy.
@@ -57,14 +59,14 @@ class PartitionAppends {
 
   PartitionEnv* const env_;
   Partition& partition_;
-  LogSeat& seat_;
+  LogHandle& handle_;
   TopicTraffic* const traffic_;
   AppendQueue queue_;
+  Timer stall_timer_;
   std::weak_ptr<LeaderWrite> write_;  // The write in progress, which may outlast the leadership.
   // Each flag is set while one call of Drain is pending for that reason, in whatever state.
   bool is_posted_ = false;
   bool awaits_writer_ = false;
-  bool awaits_timer_ = false;
 };
 
 }  // namespace quorate

@@ -31,7 +31,6 @@
 namespace quorate {
 
 class DirectoryNotes;
-class DirectoryReturns;
 class EventLoop;
 class FetchPurgatory;
 class LeaderFetchers;
@@ -82,10 +81,8 @@ struct ReplicaManagerEnv {
   std::function<bool()> is_confirmed;
 };
 
-// Its users keep it alive. In a task, they have to check `alive` before they use one of its
-// pointers.
+// It belongs to the ReplicaManager, and outlives the partitions.
 struct PartitionEnv : ReplicaManagerEnv {
-  bool alive = true;
   const PartitionTable::Map* partitions = nullptr;  // those on this broker
   LogManager* logs = nullptr;
   FetchPurgatory* purgatory = nullptr;
@@ -95,7 +92,6 @@ struct PartitionEnv : ReplicaManagerEnv {
   Throttles* throttles = nullptr;
   LeaderFetchers* fetchers = nullptr;
   Observers* observers = nullptr;
-  DirectoryReturns* returns = nullptr;
   NodeId broker = kNoNode;
   Micros lag_max{0};
   bool directories_known = false;   // the metadata can name a replica's log directory

@@ -13,6 +13,7 @@
 #include "broker/replica/leader/append_queue.h"
 #include "broker/replica/leader/isr_proposals.h"
 #include "broker/replica/maintenance/replica_damage.h"
+#include "broker/replica/testing/replica_cluster.h"
 #include "proto/kafka/status_to_error.h"
 #include "storage/records/record_batch_builder.h"
 
@@ -183,7 +184,6 @@ struct SilentController final : IsrUpdater {
 // Broker 1 leads; 2 follows and is in sync.
 struct PartTest : ::testing::Test, IsrProposals::Owner, ReplicaDamage::Owner {
   PartTest() {
-    env->loop = &loop;
     env->pool = &pool;
     env->isr_updater = &controller;
     env->broker = NodeId(1);
@@ -198,7 +198,7 @@ struct PartTest : ::testing::Test, IsrProposals::Owner, ReplicaDamage::Owner {
   Offset log_end() const override { return Offset(5); }
   void AdvanceHighWatermark() override {}
   void OnIsrChanged() override { ++isr_changes; }
-  const PartitionState& state() const override { return image; }
+  const PartitionState& metadata() const override { return image; }
   bool leads() const override { return current.Is<replica::Leading>(); }
   bool is_offline() const override { return false; }
   void OnStateWhileDamaged() override { ++damage_repeats; }
@@ -218,7 +218,8 @@ struct PartTest : ::testing::Test, IsrProposals::Owner, ReplicaDamage::Owner {
   TestLoop loop;
   TestPool pool{&loop};
   SilentController controller;
-  std::shared_ptr<PartitionEnv> env = std::make_shared<PartitionEnv>();
+  PartitionEnv partition_env = testing::EnvOn(&loop);
+  PartitionEnv* const env = &partition_env;
   PartitionState image;
   ReplicaState current;
   int isr_changes = 0;

@@ -38,16 +38,16 @@ SharedBytes TrimmedProducersFor(const Log& log, const FetchPartition& fetch) {
 
 }  // namespace
 
-PartitionReads::PartitionReads(const std::shared_ptr<PartitionEnv>& env, Partition& partition,
-                               LogSeat& seat, TopicTraffic* traffic)
-    : env_(env.get()),
+PartitionReads::PartitionReads(PartitionEnv* env, Partition& partition, LogHandle& handle,
+                               TopicTraffic* traffic)
+    : env_(env),
       partition_(partition),
-      seat_(seat),
+      handle_(handle),
       leading_(partition.leader()),
       traffic_(traffic),
       watches_([purgatory = env->purgatory](WatchKey key) { purgatory->Wake(key); }),
-      cold_reads_(env, seat, [this] { watches_.WakeAll(); }),
-      verified_reads_(env, seat, partition.lifecycle().damage(), [this] { watches_.WakeAll(); }) {
+      cold_reads_(env, handle, [this] { watches_.WakeAll(); }),
+      verified_reads_(env, handle, partition.lifecycle().damage(), [this] { watches_.WakeAll(); }) {
   QCHECK(traffic != nullptr);
 }
 
@@ -55,7 +55,7 @@ absl::Status PartitionReads::CheckFetch(const FetchSpec& spec, const FetchPartit
   const absl::Status leads = partition_.CheckLeader(fetch.current_leader_epoch);
   // A broker that mends its log takes the batches from any replica (scrubber.h).
   const bool mends = spec.internal && !spec.is_follower() &&
-                     fetch.current_leader_epoch == partition_.state().leader_epoch;
+                     fetch.current_leader_epoch == partition_.metadata().leader_epoch;
   if (partition_.Is<replica::Following>() && (mends || spec.any_replica)) return absl::OkStatus();
   if (ServesAsFollower(spec, fetch)) return absl::OkStatus();
   if (!leads.ok() || !spec.is_follower()) return leads;
@@ -72,7 +72,7 @@ absl::Status PartitionReads::CheckFetch(const FetchSpec& spec, const FetchPartit
 
 bool PartitionReads::IsInSyncFollower() const {
   if (!partition_.Is<replica::Following>()) return false;
-  const PartitionState& state = partition_.state();
+  const PartitionState& state = partition_.metadata();
   return MUTANT("stale-follower-serves") ||
          (partition_.follower().progress().IsCurrent(state.leader_epoch) &&
           Contains(state.isr, env_->broker) && env_->fetchers->HasContact(state.leader) &&
@@ -82,7 +82,7 @@ bool PartitionReads::IsInSyncFollower() const {
 bool PartitionReads::ServesAsFollower(const FetchSpec& spec, const FetchPartition& fetch) const {
   return spec.may_use_follower && IsInSyncFollower() &&
          (fetch.current_leader_epoch == kNoLeaderEpoch ||
-          fetch.current_leader_epoch == partition_.state().leader_epoch) &&
+          fetch.current_leader_epoch == partition_.metadata().leader_epoch) &&
          fetch.fetch_offset >= log()->log_start_offset() &&
          fetch.fetch_offset <= log()->end_offset() && !Divergence(spec, fetch).has_value();
 }
@@ -111,7 +111,7 @@ FetchPartitionResult PartitionReads::Reject(const FetchSpec& spec, const FetchPa
     result.current_leader = partition_.hint();
   }
   result.status = std::move(why);
-  if (partition_.state().leader != env_->broker)
+  if (partition_.metadata().leader != env_->broker)
     RedirectToLeader(spec, fetch, partition_.hint(), &result);
   return result;
 }
@@ -140,7 +140,8 @@ std::optional<EpochEndOffset> PartitionReads::Divergence(const FetchSpec& spec,
   if (fetch.last_fetched_epoch == kNoLeaderEpoch || MUTANT("leader-ignores-epochs")) {
     // A follower without epochs that is ahead of us can only be told our end.
     if (spec.is_follower() && fetch.fetch_offset > end) {
-      return EpochEndOffset{log()->latest_epoch().value_or(partition_.state().leader_epoch), end};
+      return EpochEndOffset{log()->latest_epoch().value_or(partition_.metadata().leader_epoch),
+                            end};
     }
     return std::nullopt;
   }
@@ -160,7 +161,7 @@ std::optional<EpochEndOffset> PartitionReads::Divergence(const FetchSpec& spec,
 bool PartitionReads::StartsTooLate(const FetchSpec& spec, const FetchPartition& fetch) const {
   return spec.is_follower() && fetch.log_start_offset > log()->log_start_offset() &&
          !partition_.leader_state()->InMaximalIsr(spec.replica) &&
-         !Contains(IntactCandidates(partition_.state()), spec.replica) &&
+         !Contains(IntactCandidates(partition_.metadata()), spec.replica) &&
          !MUTANT("trust-offsets-by-name");
 }
 
@@ -237,7 +238,7 @@ FetchPartitionResult PartitionReads::ReadFor(const FetchSpec& spec, const FetchP
   if (absl::Status read = ReadRecords(spec, fetch.fetch_offset, upper, limit, &result);
       !read.ok()) {
     // Clients retry a storage error silently, which is right only while a repair can come.
-    const bool is_final = IsDamage(read) && partition_.state().replicas.size() == 1 &&
+    const bool is_final = IsDamage(read) && partition_.metadata().replicas.size() == 1 &&
                           !partition_.lifecycle().unreadable_why().ok();
     return fail(KafkaStatus(is_final ? KafkaError::kCorruptMessage : KafkaError::kKafkaStorageError,
                             std::string(read.message())));
@@ -297,10 +298,8 @@ absl::Status PartitionReads::ReadRecords(const FetchSpec& spec, Offset from, Off
 
 void PartitionReads::ReadQuarantined(const FetchPartition& fetch, FetchPartitionResult* result) {
   if (quarantined_ == nullptr) {
-    quarantined_ =
-        std::make_unique<QuarantinedReads>(env_->loop, env_->logs, partition_.log_name(), [this] {
-          if (env_->alive) watches_.WakeAll();
-        });
+    quarantined_ = std::make_unique<QuarantinedReads>(env_->loop, env_->logs, partition_.log_name(),
+                                                      [this] { watches_.WakeAll(); });
   }
   const FileSlice* const batches = quarantined_->Find(fetch.fetch_offset, fetch.max_bytes);
   result->is_loading = batches == nullptr;
@@ -319,11 +318,10 @@ Throttle* PartitionReads::ThrottleFor(NodeId follower) const {
 
 void PartitionReads::WaitFor(Throttle* throttle) {
   if (std::exchange(waits_for_throttle_, true)) return;
-  throttle->WhenFree([this, weak = partition_.weak_from_this()] {
-    if (weak.expired()) return;
+  throttle->WhenFree(partition_.guard().Wrap([this] {
     waits_for_throttle_ = false;
     watches_.WakeAll();
-  });
+  }));
 }
 
 void PartitionReads::CountRead(const FetchSpec& spec, const FetchPartitionResult& result) {
@@ -377,11 +375,16 @@ void PartitionReads::FindOffset(const ListOffsetsQuery& query, OffsetDone done) 
       log()->state(), query.timestamp >= 0 ? std::optional(query.timestamp) : std::nullopt,
       log()->end_offset());
   if (lookup->empty()) return done(OffsetFor(query));
-  seat_.directory()->read_pool()->RunThen(
-      env_->loop, [lookup] { return lookup->Run(); },
-      [this, hold = partition_.shared_from_this(), lookup, query,
+  handle_.directory()->Submit(
+      DiskJob::kRead, [lookup] { return lookup->Run(); },
+      [this, ref = partition_.ref(), lookup, query,
        done = std::move(done)](const Found& found) mutable {
-        if (!env_->alive) return;
+        if (ref.get() == nullptr || IsHang(found.status())) {
+          ListOffsetsOutcome outcome;
+          outcome.status = KafkaStatus(found.ok() ? KafkaError::kNotLeaderOrFollower
+                                                  : KafkaError::kKafkaStorageError);
+          return done(std::move(outcome));
+        }
         if (CheckLookup(query).ok() && !lookup->Complete(log()->state()))
           return FindOffset(query, std::move(done));
         const std::optional<Offset> suspect = lookup->suspect();
@@ -419,7 +422,7 @@ ListOffsetsOutcome PartitionReads::OffsetFor(const ListOffsetsQuery& query,
       }
       outcome.offset = upper;
       outcome.log_start_offset = log()->log_start_offset();
-      outcome.leader_epoch = partition_.state().leader_epoch;
+      outcome.leader_epoch = partition_.metadata().leader_epoch;
       return outcome;
     case kEarliestTimestamp:
     case kEarliestLocalTimestamp:
@@ -465,13 +468,13 @@ EpochEndOutcome PartitionReads::EndOffsetFor(const EpochEndQuery& query) const {
 
 void PartitionReads::ReadVerified(const VerifiedReads::Request& request, ReadDone done) {
   if (log() == nullptr) return done(absl::NotFoundError("the partition's log is not open"));
+  if (handle_.directory()->hangs()) return done(Hangs());
   absl::StatusOr<std::optional<LogReadResult>> read = verified_reads_.Read(request);
   if (!read.ok()) return done(read.status());
   if (std::optional<LogReadResult>& batches = *read) return done(*std::move(batches));
-  verified_reads_.AfterJob(
-      [this, hold = partition_.weak_from_this(), request, done = std::move(done)]() mutable {
-        if (!hold.expired()) ReadVerified(request, std::move(done));
-      });
+  verified_reads_.AfterJob([this, request, done = std::move(done)]() mutable {
+    ReadVerified(request, std::move(done));
+  });
 }
 
 }  // namespace quorate

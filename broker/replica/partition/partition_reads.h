@@ -28,8 +28,7 @@ class Throttle;
 class PartitionReads {
  public:
   // `partition` owns this object, and keeps the other arguments alive.
-  PartitionReads(const std::shared_ptr<PartitionEnv>& env, Partition& partition, LogSeat& seat,
-                 TopicTraffic* traffic);
+  PartitionReads(PartitionEnv* env, Partition& partition, LogHandle& handle, TopicTraffic* traffic);
 
   // Checks whether the partition may serve `fetch`. For a follower, its fetch offset acknowledges
   // the records below. Call it once per request, before ReadFor.
@@ -70,7 +69,7 @@ class PartitionReads {
   EpochEndOutcome EndOffsetFor(const EpochEndQuery& query) const;
 
  private:
-  const Log* log() const { return seat_.log(); }
+  const Log* log() const { return handle_.log(); }
   absl::Status CheckLookup(const ListOffsetsQuery& query) const;
   absl::Status CheckFetch(const FetchSpec& spec, const FetchPartition& fetch) const;
   // Returns `result` with the error `why`, and with the leader if the fetcher should go there.
@@ -104,7 +103,7 @@ class PartitionReads {
 
   PartitionEnv* const env_;
   Partition& partition_;
-  const LogSeat& seat_;
+  const LogHandle& handle_;
   LeaderRole& leading_;
   TopicTraffic* const traffic_;
   FetchWatches watches_;

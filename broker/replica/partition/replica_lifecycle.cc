@@ -32,7 +32,9 @@ using replica::Leaving;
 using replica::Moving;
 using replica::Offline;
 using replica::Opening;
+using replica::PreparingToLead;
 using replica::Truncating;
+using Access = LogHandle::Access;
 
 // After this many failures to save the tail of a log, the whole log is quarantined.
 constexpr int kMaxSaveAttempts = 3;
@@ -61,14 +63,15 @@ bool MustReplaceRepairedLog(const Log& log, const PartitionState& state, const P
 
 }  // namespace
 
-ReplicaLifecycle::ReplicaLifecycle(const std::shared_ptr<PartitionEnv>& env, Partition& partition,
-                                   LogSeat& seat, bool found_at_start)
-    : env_(env.get()),
+ReplicaLifecycle::ReplicaLifecycle(PartitionEnv* env, Partition& partition, LogHandle& handle,
+                                   bool found_at_start)
+    : env_(env),
       partition_(partition),
-      seat_(seat),
+      handle_(handle),
       found_at_start_(found_at_start),
       damage_(env, partition.id(), this),
-      place_(env, partition.id(), metadata_) {
+      place_(env, partition.id(), metadata_),
+      retry_(env->loop) {
   metadata_.leader_epoch = kNoLeaderEpoch;
 }
 
@@ -81,7 +84,10 @@ void ReplicaLifecycle::Become(ReplicaState::Any next) {
     QCHECK_EQ(role_epoch_, metadata_.leader_epoch);
     QCHECK_EQ(leads(), metadata_.leader == env_->broker);
   }
-  if (leads()) QCHECK(!seat_.is_writing());
+  if (leads()) QCHECK(!handle_.is_writing());
+  retry_.Cancel();
+  handle_.CancelTurns();
+  partition_.follower().ResumeFetch();
   // A truncation is short, so the replica keeps its entry in the fetcher, and only pauses.
   if (current_.Is<Truncating>()) return;
   if (was_leading && !leads()) {
@@ -93,17 +99,10 @@ void ReplicaLifecycle::Become(ReplicaState::Any next) {
   env_->fetchers->OnFollowingChanged(&partition_);
 }
 
-template <typename State>
-Task ReplicaLifecycle::While(Task task) {
-  return partition_.WhileAlive([this, task = std::move(task)]() mutable {
-    if (current_.Is<State>()) task();
-  });
-}
-
 // --- Opening ---
 
 void ReplicaLifecycle::Open() {
-  if (seat_.job() != LogSeat::Job::kNone || log() != nullptr) return;
+  if (!handle_.is_idle() || log() != nullptr) return;
   const LogName& name = partition_.log_name();
   const bool is_complete = IsElectable() && FirstCompleteEpoch(metadata_) == LeaderEpoch(0);
   const Uuid stated = metadata_.DirectoryOf(env_->broker);
@@ -113,7 +112,7 @@ void ReplicaLifecycle::Open() {
   } else if (FirstCompleteEpoch(metadata_) == LeaderEpoch(0)) {
     env_->logs->opener().LeaveInQuarantine(name);
   }
-  seat_.Open(
+  handle_.Open(
       env_->logs->opener().DirectoryToOpen(name, stated, MovedLogRuleFor(metadata_, *env_)),
       [this](const absl::StatusOr<Offset>& opened) { OnOpened(opened); },
       /*is_only_replica=*/metadata_.replicas.size() == 1);
@@ -133,7 +132,7 @@ void ReplicaLifecycle::OnOpened(const absl::StatusOr<Offset>& opened) {
     LOG_EVERY_T(WARNING, 10) << partition_.log_name().DirectoryName()
                              << ": cannot be opened now: " << opened.status();
     if (!is_offline()) Become(Opening{.shortage = opened.status()});
-    env_->loop->RunAfter(LogSeat::kSpaceRepeat, partition_.WhileAlive([this] {
+    env_->loop->RunAfter(kShortageRetry, partition_.guard().Wrap([this] {
       if (!current_.Is<Leaving>()) Open();
     }));
     return;
@@ -155,7 +154,7 @@ void ReplicaLifecycle::OnOpened(const absl::StatusOr<Offset>& opened) {
     return OnStateWhileDamaged();
   }
   damage_.OnOpened(log()->recovery().corrupt, log()->log_start_offset());
-  env_->times->Add(partition_.shared_from_this());
+  env_->times->Add(partition_);
   place_.IsIn(directories.IdOf(partition_.directory()));
   TakeRole();
 }
@@ -169,15 +168,15 @@ void ReplicaLifecycle::Apply(const PartitionState& metadata) {
     return;
   }
   const bool new_epoch = metadata.leader_epoch != role_epoch_;
-  if (new_epoch && leads() && metadata.leader == env_->broker && seat_.is_writing()) {
+  if (new_epoch && leads() && metadata.leader == env_->broker && handle_.is_writing()) {
     // The records that are being written belong to the present epoch.
-    return seat_.WhenWritten([this, metadata] { Apply(metadata); });
+    return handle_.Run(Access::kWrite, [this, metadata](Log*) { Apply(metadata); });
   }
   const bool has_changed = new_epoch || metadata.partition_epoch != metadata_.partition_epoch;
   const bool lacked_only_epoch = metadata_.leader_epoch == kNoLeaderEpoch && log() != nullptr;
   metadata_ = metadata;
   // If the replica is offline while its log opens, then its whole directory hangs.
-  const bool may_be_unreadable = is_offline() && seat_.job() != LogSeat::Job::kOpen;
+  const bool may_be_unreadable = is_offline() && handle_.job() != LogHandle::Job::kOpen;
   if ((damage_.found() || may_be_unreadable) && has_changed) OnStateWhileDamaged();
   if (place_.gone() && has_changed && is_offline() &&
       env_->logs->directories().IsThere(metadata_.DirectoryOf(env_->broker))) {
@@ -202,12 +201,7 @@ void ReplicaLifecycle::Apply(const PartitionState& metadata) {
 void ReplicaLifecycle::TakeRole() {
   if (metadata_.leader_epoch == kNoLeaderEpoch || MaybeBeginMoving()) return;
   const bool is_elected = metadata_.leader == env_->broker;
-  if (is_elected && seat_.is_writing()) {
-    Become(Opening{});
-    return seat_.WhenWritten(While<Opening>([this] {
-      if (log() != nullptr) TakeRole();
-    }));
-  }
+  if (is_elected && handle_.is_writing()) return PrepareToLead(Access::kWrite);
   if (is_elected && MaybeSaveOpenTransactions()) return;
   if (MustReplaceRepairedLog(*log(), metadata_, *env_, /*has_fetched=*/!found_at_start_)) {
     return QuarantineLog(absl::DataLossError("a repair has removed records from this log"));
@@ -228,6 +222,13 @@ void ReplicaLifecycle::TakeRole() {
             << ", high watermark " << high_watermark;
 }
 
+void ReplicaLifecycle::PrepareToLead(Access access) {
+  Become(PreparingToLead{});
+  handle_.Run(access, [this](const Log* log) {
+    if (log != nullptr) TakeRole();
+  });
+}
+
 bool ReplicaLifecycle::MaybeSaveOpenTransactions() {
   if (leads() || saved_in_epoch_ == metadata_.leader_epoch) return false;
   const Offset first = log()->producers().LastStableOffset(log()->end_offset());
@@ -235,21 +236,19 @@ bool ReplicaLifecycle::MaybeSaveOpenTransactions() {
   // A leader that is not proven complete may lack a marker.
   const Offset readable = std::max(first, log()->log_start_offset());
   if (!metadata_.leader_recovering && !MayBeLost(*log(), readable, metadata_)) return false;
-  Become(Opening{});
-  Task resume = While<Opening>([this] {
-    if (log() != nullptr) TakeRole();
-  });
-  if (seat_.job() != LogSeat::Job::kNone) {
-    seat_.WhenFlushed(Offset(0), std::move(resume));
+  if (!handle_.is_idle()) {
+    PrepareToLead(Access::kExclusive);
     return true;
   }
+  Become(PreparingToLead{});
   saved_in_epoch_ = metadata_.leader_epoch;
-  seat_.SaveTail(readable,
-                 "the leader is not proven complete, so its open transactions are in doubt",
-                 [resume = std::move(resume)](const absl::Status& status) mutable {
-                   if (!status.ok()) LOG(ERROR) << status.message();  // They are still in the log.
-                   resume();
-                 });
+  handle_.SaveTail(readable,
+                   "the leader is not proven complete, so its open transactions are in doubt",
+                   [this](const absl::Status& status) {
+                     if (!status.ok())
+                       LOG(ERROR) << status.message();  // They are still in the log.
+                     if (current_.Is<PreparingToLead>()) TakeRole();
+                   });
   return true;
 }
 
@@ -262,16 +261,16 @@ void ReplicaLifecycle::BecomeLeader() {
     return OnStateWhileDamaged();
   }
   if (MUTANT("epoch-begins-at-high-watermark")) {
-    seat_.log()->MisassignEpoch(role_epoch_, partition_.high_watermark());
+    handle_.log()->MisassignEpoch(role_epoch_, partition_.high_watermark());
   } else {
-    seat_.log()->AssignEpoch(role_epoch_);
+    handle_.log()->AssignEpoch(role_epoch_);
   }
   LeaderRole& leader = partition_.leader();
   Become(leader.Begin(metadata_));
   FAILPOINT("broker.becomes_leader");
   env_->observers->OnBecomeLeader(partition_);
   // The epoch alone needs no flush: recovery drops one that has no records.
-  if (seat_.held_end() < log()->end_offset()) seat_.MakeDurable();
+  if (handle_.held_end() < log()->end_offset()) handle_.MakeDurable();
   leader.AdvanceHighWatermark();
   leader.OnIsrChanged();
 }
@@ -287,23 +286,21 @@ void ReplicaLifecycle::BecomeFollower() {
 
 void ReplicaLifecycle::Truncate(Truncating truncation) {
   Become(truncation);
-  TruncateWhenIdle();
+  if (MUTANT("truncate-during-write") && handle_.job() == LogHandle::Job::kNone)
+    return BeginTruncation();
+  handle_.Run(Access::kExclusive, [this](const Log* log) {
+    if (log != nullptr) BeginTruncation();
+  });
 }
 
-void ReplicaLifecycle::TruncateWhenIdle() {
+void ReplicaLifecycle::BeginTruncation() {
   const auto [end, fully] = current_.As<Truncating>();
   if (fully || end < partition_.high_watermark()) partition_.reads().RevokeRecords();
-  Task again = While<Truncating>([this] {
-    if (log() != nullptr) TruncateWhenIdle();
-  });
-  if (seat_.is_writing() && !MUTANT("truncate-during-write"))
-    return seat_.WhenWritten(std::move(again));
-  if (seat_.job() != LogSeat::Job::kNone) return seat_.WhenFlushed(Offset(0), std::move(again));
-  using Mode = LogSeat::TruncationMode;
+  using Mode = LogHandle::TruncationMode;
   const bool saves = MustSaveTail(*log(), end, partition_.high_watermark(), metadata_) &&
                      !MUTANT("truncate-without-saving");
   const Mode mode = fully ? Mode::kFully : saves ? Mode::kSave : Mode::kDiscard;
-  seat_.Truncate(end, mode, [this](const absl::Status& status) { OnTruncated(status); });
+  handle_.Truncate(end, mode, [this](const absl::Status& status) { OnTruncated(status); });
 }
 
 void ReplicaLifecycle::OnTruncated(const absl::Status& status) {
@@ -316,17 +313,14 @@ void ReplicaLifecycle::OnTruncated(const absl::Status& status) {
     partition_.ResetHighWatermark(
         std::clamp(partition_.high_watermark(), log()->log_start_offset(), log()->end_offset()));
   }
-  if (current_.Is<Leaving>()) return;
-  if (is_offline()) return partition_.CheckLog();  // Its directory has failed meanwhile.
+  if (current_.Is<Leaving, Offline>()) return;
   QCHECK(current_.Is<Truncating>());
   if (failed_saves_ >= kMaxSaveAttempts) return QuarantineLog(status);
   if (!status.ok() && log()->failure().ok()) {
     LOG(WARNING) << partition_.log_name().DirectoryName() << ": cannot be cut now: " << status;
-    env_->loop->RunAfter(LogSeat::kSpaceRepeat, While<Truncating>([this] { TakeRole(); }));
-    return;
+    return retry_.RunAfter(kShortageRetry, [this] { TakeRole(); });
   }
   if (!status.ok()) {
-    partition_.CheckLog();
     damage_.Set(IsDamage(log()->failure()));
     GoOffline(log()->failure());
     // The leader of this epoch has counted no fetch of a diverging log as in sync. The replica may
@@ -334,7 +328,7 @@ void ReplicaLifecycle::OnTruncated(const absl::Status& status) {
     if (damage_.found()) OnStateWhileDamaged();
     return;
   }
-  env_->logs->checkpoints().MarkDirty(partition_.shared_from_this());
+  partition_.MarkDirty();
   env_->observers->OnHighWatermarkMoved(partition_);
   TakeRole();
 }
@@ -343,7 +337,7 @@ void ReplicaLifecycle::OnTruncated(const absl::Status& status) {
 
 bool ReplicaLifecycle::CanBeCopied() const {
   return current_.Is<Leading, Following>() && log()->failure().ok() &&
-         seat_.job() != LogSeat::Job::kSwap && !damage_.found() &&
+         handle_.job() != LogHandle::Job::kSwap && !damage_.found() &&
          metadata_.DirectoryOf(env_->broker) ==
              env_->logs->directories().IdOf(partition_.directory());
 }
@@ -372,24 +366,13 @@ bool ReplicaLifecycle::MaybeBeginMoving() {
   if (leads() && role_epoch_ == metadata_.leader_epoch) return false;
   disk_move_->phase = DiskMove::Phase::kSwitching;
   Become(Moving{});
-  MoveWhenIdle();
+  handle_.Run(Access::kExclusive, [this](const Log* log) {
+    if (log == nullptr) return OnMoved(absl::AbortedError("the replica was closed"));
+    handle_.Move(
+        {disk_move_->to, disk_move_->copy, disk_move_->changed_from, partition_.high_watermark()},
+        [this](const absl::Status& status) { OnMoved(status); });
+  });
   return true;
-}
-
-void ReplicaLifecycle::MoveWhenIdle() {
-  if (!current_.Is<Moving>()) return OnMoved(absl::AbortedError("the replica was closed"));
-  if (seat_.is_writing()) return seat_.WhenWritten([this] { MoveWhenIdle(); });
-  if (seat_.job() != LogSeat::Job::kNone) {
-    // The move is posted, because the end of the flush still needs the log.
-    return seat_.WhenFree([this] {
-      env_->loop->Post([this, hold = partition_.shared_from_this()] {
-        if (env_->alive) MoveWhenIdle();
-      });
-    });
-  }
-  seat_.Move(
-      {disk_move_->to, disk_move_->copy, disk_move_->changed_from, partition_.high_watermark()},
-      [this](const absl::Status& status) { OnMoved(status); });
 }
 
 void ReplicaLifecycle::OnMoved(const absl::Status& status) {
@@ -420,15 +403,15 @@ void ReplicaLifecycle::MaybeReopenInOldDirectory() {
 // --- Offline ---
 
 void ReplicaLifecycle::GoOffline(const absl::Status& why) {
-  if (current_.Is<Leaving>()) return seat_.MaybeGiveAway();
+  if (current_.Is<Leaving>()) return handle_.MaybeGiveAway();
   if (is_offline()) return;
   LOG(ERROR) << partition_.log_name().DirectoryName() << ": offline: " << why;
   Become(Offline{why});
   partition_.appends().RejectQueued(KafkaStatus(KafkaError::kKafkaStorageError));
-  seat_.StopWaiting();
+  env_->repairer->Cancel(partition_.id());
   partition_.reads().watches().WakeAll();
   // The metadata may already name the target of a move, which the controller takes for healthy.
-  const LogDirectory* const disk = seat_.directory();
+  const LogDirectory* const disk = handle_.directory();
   if (disk_move_ != nullptr && disk != nullptr && disk->hangs()) place_.IsIn(disk->id());
 }
 
@@ -450,14 +433,13 @@ absl::Status ReplicaLifecycle::unreadable_why() const {
 
 void ReplicaLifecycle::OnStateWhileDamaged() {
   if (current_.Is<Leaving>()) return;
-  const auto hold = partition_.shared_from_this();  // A callback may drop the partition.
   damage_.AskAnew();
   if (is_offline()) {
     // Without a leader, an unclean election must not pick this replica either.
     const bool may_be_elected = IsElectable() || metadata_.leader == kNoNode;
     if (may_be_elected && (damage_.found() || !unreadable_why().ok())) {
       const bool is_untouched = found_at_start_ && role_epoch_ == kNoLeaderEpoch;
-      const LogDirectory* const disk = is_untouched ? seat_.directory() : nullptr;
+      const LogDirectory* const disk = is_untouched ? handle_.directory() : nullptr;
       return damage_.GiveUpPlace(disk != nullptr ? disk->noted_by() : Uuid());
     }
     return MaybeReplaceLog();
@@ -485,10 +467,10 @@ void ReplicaLifecycle::MaybeReplaceLog() {
       metadata_.leader_recovering) {
     return;
   }
-  if (seat_.job() != LogSeat::Job::kNone) return;  // The end of a flush calls this again.
-  if (seat_.is_writing()) return seat_.WhenWritten([this] { MaybeReplaceLog(); });
+  if (!handle_.is_idle())
+    return handle_.Run(Access::kExclusive, [this](Log*) { MaybeReplaceLog(); });
   partition_.reads().RevokeRecords();
-  seat_.Drop();
+  handle_.Drop();
   failed_saves_ = 0;
   damage_.OnLogReplaced();
   Become(Opening{});
@@ -502,7 +484,8 @@ void ReplicaLifecycle::Leave(Leaving::TakeLog take_log) {
   Become(Leaving{std::move(take_log)});
   partition_.appends().RejectQueued(KafkaStatus(KafkaError::kNotLeaderOrFollower));
   partition_.reads().watches().WakeAll();
-  seat_.MaybeGiveAway();
+  env_->repairer->Cancel(partition_.id());
+  handle_.MaybeGiveAway();
 }
 
 }  // namespace quorate

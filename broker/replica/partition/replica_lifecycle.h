@@ -6,7 +6,7 @@
 //
 //   Opening --> Leading or Following     the log is open
 //   a role --> a role                    a newer leader epoch has begun
-//   Following --> Opening --> Leading    the same, if the elected replica has work to finish first
+//   ... --> PreparingToLead --> Leading  the same, if the elected replica has work to finish first
 //   Following --> Truncating --> a role  the log diverges from the leader's
 //   a role --> Moving --> Opening        the metadata names the directory of a caught-up copy
 //   any --> Offline --> Opening          the log is unusable, and is later replaced by an empty one
@@ -17,7 +17,8 @@
 //     not act on it yet. It finishes its work, and then takes the role of the newest metadata.
 //  2. A disk move goes before a new role. If both are due, the replica moves first.
 //  3. A write or flush in progress is never interrupted. The state changes at once, and a
-//     truncation, a move or a departure then waits until the log is idle (LogSeat).
+//     truncation, a move or a departure then waits in the log's queue (LogHandle). A transition
+//     cancels what the state before it has queued there, and its timer.
 //
 // For example, the leader of a follower may change during a disk move. While the log is still being
 // copied, the follower simply follows the new leader, or leads, and the copying continues; if it
@@ -34,11 +35,11 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "base/task.h"
 #include "broker/replica/maintenance/replica_damage.h"
-#include "broker/replica/partition/log_seat.h"
+#include "broker/replica/partition/log_handle.h"
 #include "broker/replica/partition/replica_place.h"
 #include "broker/replica/partition/replica_state.h"
+#include "broker/replica/timer.h"
 
 namespace quorate {
 
@@ -48,15 +49,14 @@ struct DiskMove;
 // The state transitions of a Partition.
 class ReplicaLifecycle final : private ReplicaDamage::Owner {
  public:
-  // `partition` owns this object and `seat`. `found_at_start`: the broker had the replica before.
-  ReplicaLifecycle(const std::shared_ptr<PartitionEnv>& env, Partition& partition, LogSeat& seat,
-                   bool found_at_start);
+  // `partition` owns this object and `handle`. `found_at_start`: the broker had the replica before.
+  ReplicaLifecycle(PartitionEnv* env, Partition& partition, LogHandle& handle, bool found_at_start);
 
   // The other parts may change the data of the current state, but make no transition.
   ReplicaState& current() { return current_; }
   const ReplicaState& current() const { return current_; }
   // The partition's newest metadata: its leader, epochs, ISR and directories.
-  const PartitionState& state() const override { return metadata_; }
+  const PartitionState& metadata() const override { return metadata_; }
   // The leader epoch of the current or last role; kNoLeaderEpoch before the first.
   LeaderEpoch role_epoch() const { return role_epoch_; }
   // True if requests have to wait, because the replica is between roles or has never had one.
@@ -109,29 +109,27 @@ class ReplicaLifecycle final : private ReplicaDamage::Owner {
   // Makes every transition. It asserts what `next` needs of the log, ends the previous role, and
   // adds the replica to its leader's fetcher or removes it.
   void Become(ReplicaState::Any next);
-  // Wraps `task`, so that it runs only if the partition still exists and is in `State`.
-  template <typename State>
-  Task While(Task task);
-  const Log* log() const { return seat_.log(); }
+  const Log* log() const { return handle_.log(); }
   absl::Status UnreadableStatus() const;
 
   void OnOpened(const absl::StatusOr<Offset>& high_watermark);
   // Takes the role of the newest metadata, or begins the work that has to precede it.
   void TakeRole();
+  // Becomes PreparingToLead, and goes on once it has `access`.
+  void PrepareToLead(LogHandle::Access access);
   // After an unclean election, the commit markers of open transactions may be lost, and the new
   // leader will abort them. It saves their records first. Returns true if the role has to wait.
   bool MaybeSaveOpenTransactions();
   void BecomeLeader();
   void BecomeFollower();
 
-  void TruncateWhenIdle();
+  void BeginTruncation();
   void OnTruncated(const absl::Status& status);
 
   // Becomes Moving, and returns true, if the copy has caught up and the metadata names its
   // directory. A replica that is Leading also waits for a newer leader epoch, which the controller
   // begins when a leader changes its directory. Any newer epoch will do, and a follower needs none.
   bool MaybeBeginMoving();
-  void MoveWhenIdle();
   // Opens the log in its new directory, or in the old one if the move has failed. A job on a target
   // that hangs could still complete the copy, so the controller must first record the old one.
   void OnMoved(const absl::Status& status);
@@ -144,7 +142,7 @@ class ReplicaLifecycle final : private ReplicaDamage::Owner {
 
   PartitionEnv* const env_;
   Partition& partition_;
-  LogSeat& seat_;
+  LogHandle& handle_;
   ReplicaState current_;
   PartitionState metadata_;                      // Its epochs never decrease.
   LeaderEpoch role_epoch_ = kNoLeaderEpoch;      // At most the leader epoch of `metadata_`.
@@ -155,6 +153,7 @@ class ReplicaLifecycle final : private ReplicaDamage::Owner {
   std::shared_ptr<DiskMove> disk_move_;
   ReplicaDamage damage_;
   ReplicaPlace place_;
+  Timer retry_;  // of the present state
 };
 
 }  // namespace quorate

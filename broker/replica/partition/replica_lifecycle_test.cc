@@ -53,13 +53,8 @@ struct ReplicaLifecycleTest : ::testing::Test {
     env->brokers = [](NodeId) { return BrokerView{BrokerEpoch(1), true, false}; };
     metadata.replicas = metadata.isr = {NodeId(1), NodeId(2), NodeId(3)};
     metadata.directories = {disk_a, Uuid(), Uuid()};
-    partition = std::make_shared<Partition>(env, name, ReplicaConfig());
+    partition = std::make_unique<Partition>(env, name, ReplicaConfig());
   }
-  ~ReplicaLifecycleTest() override {
-    partition->CancelTimers();
-    env->alive = false;
-  }
-
   ReplicaLifecycle& lifecycle() { return partition->lifecycle(); }
   void Apply() {
     ++metadata.partition_epoch;
@@ -149,17 +144,14 @@ struct ReplicaLifecycleTest : ::testing::Test {
   LogManager logs{LogEnv(), {"/a", "/b"}, Millis(5000)};
   RecordingController controller;
   PartitionTable::Map none;
-  TimeChecker times{&loop, &pool};
-  std::shared_ptr<PartitionEnv> env = [this] {
-    auto made = std::make_shared<PartitionEnv>();
-    made->loop = &loop;
-    return made;
-  }();
+  TimeChecker times{&loop};
+  PartitionEnv partition_env = testing::EnvOn(&loop);
+  PartitionEnv* const env = &partition_env;
   Repairer repairer{*env};
-  LeaderFetchers fetchers{{.shared = env.get()}};
+  LeaderFetchers fetchers{{.shared = env}};
   Observers observers{*env};
   PartitionState metadata;
-  std::shared_ptr<Partition> partition;
+  std::unique_ptr<Partition> partition;
 };
 
 TEST_F(ReplicaLifecycleTest, OpeningEndsInTheRoleOfTheNewestMetadata) {
@@ -189,7 +181,7 @@ TEST_F(ReplicaLifecycleTest, OpeningWithoutSpaceIsRepeated) {
   lifecycle().Leave(
       [this](std::unique_ptr<Log> log) { logs.remover().Keep(name, std::move(log), Offset(0)); });
   loop.Run();
-  partition = std::make_shared<Partition>(env, name, ReplicaConfig());
+  partition = std::make_unique<Partition>(env, name, ReplicaConfig());
   files.set_hook([](MemoryFileSystem::Op op, const std::string&) {
     return op == MemoryFileSystem::Op::kRename ? absl::ResourceExhaustedError("no space")
                                                : absl::OkStatus();
@@ -198,7 +190,7 @@ TEST_F(ReplicaLifecycleTest, OpeningWithoutSpaceIsRepeated) {
   EXPECT_TRUE(partition->Is<Opening>());
   EXPECT_TRUE(lifecycle().is_unreadable());
   files.set_hook(nullptr);
-  loop.Advance(LogSeat::kSpaceRepeat);
+  loop.Advance(kShortageRetry);
   EXPECT_TRUE(partition->Is<Following>());
   EXPECT_FALSE(lifecycle().is_unreadable());
 }
@@ -237,13 +229,13 @@ TEST_F(ReplicaLifecycleTest, AFollowerTakesEachNewerEpochAndIgnoresOlderOnes) {
 TEST_F(ReplicaLifecycleTest, AFollowerThatIsElectedDuringAWriteWaitsForIt) {
   FollowWithTwoRecords();
   // Without a writer thread, only a task within the write can see it in progress.
-  std::optional<bool> was_opening;
+  std::optional<bool> was_preparing;
   files.set_hook([&](MemoryFileSystem::Op, const std::string&) {
-    if (!was_opening && partition->seat().is_writing()) {
+    if (!was_preparing && partition->handle().is_writing()) {
       metadata.leader = NodeId(1);
       ++metadata.leader_epoch;
       lifecycle().Apply(metadata);
-      was_opening = partition->Is<Opening>();
+      was_preparing = partition->Is<replica::PreparingToLead>();
     }
     return absl::OkStatus();
   });
@@ -255,7 +247,7 @@ TEST_F(ReplicaLifecycleTest, AFollowerThatIsElectedDuringAWriteWaitsForIt) {
   partition->follower().HandleResponse(NextFetch(), response, [](FollowerRole::Result) {});
   loop.Run();
   files.set_hook(nullptr);
-  EXPECT_EQ(was_opening, true);
+  EXPECT_EQ(was_preparing, true);
   ASSERT_TRUE(partition->Is<Leading>());
   EXPECT_EQ(partition->leader_state()->epoch_start(), Offset(3));
 }

@@ -48,10 +48,8 @@ void ReplicaPlace::Propose(const Uuid& directory, bool begins_anew) {
   proposal.directory = directory;
   proposal.begins_anew = begins_anew;
   env_->isr_updater->Submit(std::move(proposal), guard_.Wrap([this](const IsrOutcome&) {
-    if (!env_->alive) return;
     // Whatever the answer, the image tells; if it does not, this is said again.
     env_->loop->RunAfter(kProposeAgain, guard_.Wrap([this] {
-      if (!env_->alive) return;
       is_proposing_ = false;
       OnState();
     }));

@@ -25,9 +25,8 @@ namespace quorate {
 class ReplicaPlace {
  public:
   // `state` outlives this, and may change.
-  ReplicaPlace(std::shared_ptr<PartitionEnv> env, const TopicPartition& partition,
-               const PartitionState& state)
-      : env_(std::move(env)), partition_(partition), state_(state) {}
+  ReplicaPlace(PartitionEnv* env, const TopicPartition& partition, const PartitionState& state)
+      : env_(env), partition_(partition), state_(state) {}
 
   // The log is open in `directory`; a zero id stands for one that has none.
   void IsIn(const Uuid& directory);
@@ -45,7 +44,7 @@ class ReplicaPlace {
  private:
   void Propose(const Uuid& directory, bool begins_anew);
 
-  const std::shared_ptr<PartitionEnv> env_;
+  PartitionEnv* const env_;
   const TopicPartition partition_;
   const PartitionState& state_;
   Uuid directory_;

@@ -12,6 +12,7 @@ using replica::Leaving;
 using replica::Moving;
 using replica::Offline;
 using replica::Opening;
+using replica::PreparingToLead;
 using replica::Truncating;
 
 // Returns kNoLeaderEpoch for a state that is no role.
@@ -25,7 +26,8 @@ LeaderEpoch EpochOfRole(const ReplicaState::Any& state) {
 
 void ReplicaState::TransitionTo(Any next) {
   QCHECK(!Is<Leaving>());
-  if (std::holds_alternative<Opening>(next)) QCHECK(!Is<Leading>());
+  if (std::holds_alternative<Opening>(next)) QCHECK((Is<Opening, Moving, Offline>()));
+  if (std::holds_alternative<PreparingToLead>(next)) QCHECK((!Is<Leading, Moving, Offline>()));
   if (std::holds_alternative<Truncating>(next)) QCHECK(Is<Following>());
   if (const auto* offline = std::get_if<Offline>(&next)) {
     QCHECK(!Is<Offline>());

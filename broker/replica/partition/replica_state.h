@@ -1,21 +1,22 @@
 // broker/replica/partition/replica_state.h
 //
-// A replica is in exactly one of seven states. Each state is a type with the data that exists only
+// A replica is in exactly one of eight states. Each state is a type with the data that exists only
 // in that state, so a transition resets all of it. ReplicaLifecycle decides on the transitions.
 //
-//   from \ to    Opening  Leading  Following  Truncating  Moving  Offline  Leaving
-//   Opening         x        x         x                    x        x        x
-//   Leading                  x         x                    x        x        x
-//   Following       x        x         x          x         x        x        x
-//   Truncating      x        x         x                    x        x        x
-//   Moving          x                                       x        x        x
-//   Offline         x                                       x                 x
+//   from \ to        Opening  Preparing  Leading  Following  Truncating  Moving  Offline  Leaving
+//   Opening             x         x         x         x                    x        x        x
+//   PreparingToLead               x         x         x                    x        x        x
+//   Leading                                 x         x                    x        x        x
+//   Following                     x         x         x          x         x        x        x
+//   Truncating                    x         x         x                    x        x        x
+//   Moving              x                                                  x        x        x
+//   Offline             x                                                  x                 x
 //   Leaving
 //
 // Leading and Following are the two roles. A role lasts for at most one leader epoch, so a newer
-// epoch is a transition even if the leader stays the same. In Opening, Truncating and Moving the
-// replica is between roles: it does not fetch, and produce and fetch requests wait for it. A
-// follower stays in the ISR meanwhile, unless it lags for longer than replica.lag.time.max.ms.
+// epoch is a transition even if the leader stays the same. In Opening, PreparingToLead, Truncating
+// and Moving the replica is between roles: it does not fetch, and produce and fetch requests wait
+// for it. A follower stays in the ISR meanwhile, unless it lags beyond replica.lag.time.max.ms.
 //
 // Offline becomes Moving, and Moving repeats, only to set `awaits_old_directory`.
 //
@@ -36,12 +37,15 @@
 namespace quorate {
 namespace replica {
 
-// The log is being opened, or is being prepared for leadership: a future leader waits here for its
-// last write as a follower, and saves a copy of the transactions that are in doubt.
+// The log is being opened.
 struct Opening {
   // The error of the last attempt, if that lacked space or file descriptors and will be repeated.
   absl::Status shortage = absl::OkStatus();
 };
+
+// An elected replica waits for its last write as a follower, and saves a copy of the transactions
+// that are in doubt.
+struct PreparingToLead {};
 
 // The replica accepts appends and serves fetches (LeaderRole). Its log is open.
 struct Leading {
@@ -94,8 +98,8 @@ struct Leaving {
 class ReplicaState {
  public:
   using Any =
-      std::variant<replica::Opening, replica::Leading, replica::Following, replica::Truncating,
-                   replica::Moving, replica::Offline, replica::Leaving>;
+      std::variant<replica::Opening, replica::PreparingToLead, replica::Leading, replica::Following,
+                   replica::Truncating, replica::Moving, replica::Offline, replica::Leaving>;
 
   // Replaces the state, and destroys the data of the old one. Nothing else changes the state.
   // REQUIRES: the table above allows the transition, and a role that directly follows another one
@@ -108,7 +112,7 @@ class ReplicaState {
     return (std::holds_alternative<States>(state_) || ...);
   }
   bool is_between_roles() const {
-    return Is<replica::Opening, replica::Truncating, replica::Moving>();
+    return Is<replica::Opening, replica::PreparingToLead, replica::Truncating, replica::Moving>();
   }
   // The result is valid until the next transition. REQUIRES: Is<State>().
   template <typename State>

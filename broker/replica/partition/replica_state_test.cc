@@ -8,7 +8,17 @@
 namespace quorate {
 namespace {
 
-enum Kind { kOpening, kLeading, kFollowing, kTruncating, kMoving, kOffline, kLeaving, kKinds };
+enum Kind {
+  kOpening,
+  kPreparing,
+  kLeading,
+  kFollowing,
+  kTruncating,
+  kMoving,
+  kOffline,
+  kLeaving,
+  kKinds
+};
 
 ReplicaState::Any Make(int kind, int epoch) {
   PartitionState metadata;
@@ -18,6 +28,8 @@ ReplicaState::Any Make(int kind, int epoch) {
   switch (kind) {
     case kOpening:
       return replica::Opening{};
+    case kPreparing:
+      return replica::PreparingToLead{};
     case kLeading:
       return replica::Leading{
           LeaderState(NodeId(1), {}, metadata, Offset(0), Offset(0), Millis(1), MonoTime())};
@@ -44,6 +56,7 @@ ReplicaState In(int kind) {
 
 int KindOf(const ReplicaState& state) {
   if (state.Is<replica::Opening>()) return kOpening;
+  if (state.Is<replica::PreparingToLead>()) return kPreparing;
   if (state.Is<replica::Leading>()) return kLeading;
   if (state.Is<replica::Following>()) return kFollowing;
   if (state.Is<replica::Truncating>()) return kTruncating;
@@ -52,8 +65,8 @@ int KindOf(const ReplicaState& state) {
 }
 
 TEST(ReplicaStateTest, AllowsExactlyTheTransitionsOfItsTable) {
-  constexpr std::string_view kAllowed[kKinds] = {"xxx.xxx", ".xx.xxx", "xxxxxxx", "xxx.xxx",
-                                                 "x...xxx", "x...x.x", "......."};
+  constexpr std::string_view kAllowed[kKinds] = {"xxxx.xxx", ".xxx.xxx", "..xx.xxx", ".xxxxxxx",
+                                                 ".xxx.xxx", "x....xxx", "x....x.x", "........"};
   for (int from = 0; from < kKinds; ++from) {
     for (int to = 0; to < kKinds; ++to) {
       SCOPED_TRACE(::testing::Message() << from << " to " << to);

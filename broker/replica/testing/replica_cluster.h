@@ -110,6 +110,13 @@ class ReplicaCluster {
   std::map<int, std::unique_ptr<Broker>> brokers_;
 };
 
+// For the parts of a partition, which need their loop when they are constructed.
+inline PartitionEnv EnvOn(EventLoop* loop) {
+  PartitionEnv env;
+  env.loop = loop;
+  return env;
+}
+
 std::string OneRecordBatch(const std::string& value, WallMillis timestamp);
 
 }  // namespace quorate::testing

@@ -47,15 +47,14 @@ void WalCheckpoint::StartFlushes() {
       continue;
     }
     ++flushing_;
-    client->FlushThen(env_.pool,
-                      guard_.Wrap([this, item = std::move(item), began = env_.loop->Now()] {
-                        QCHECK_GT(flushing_, 0);
-                        --flushing_;
-                        max_flushing_ += env_.loop->Now() - began < kFlushTime ? 1 : -1;
-                        max_flushing_ = std::clamp(max_flushing_, kMinFlushing, kMaxFlushing);
-                        waiting_.push_front(item);
-                        StartFlushes();
-                      }));
+    client->FlushThen(guard_.Wrap([this, item = std::move(item), began = env_.loop->Now()] {
+      QCHECK_GT(flushing_, 0);
+      --flushing_;
+      max_flushing_ += env_.loop->Now() - began < kFlushTime ? 1 : -1;
+      max_flushing_ = std::clamp(max_flushing_, kMinFlushing, kMaxFlushing);
+      waiting_.push_front(item);
+      StartFlushes();
+    }));
   }
   is_starting_ = false;
   if (is_done()) env_.on_done();

@@ -36,7 +36,6 @@ class WalCheckpoint {
   struct Env {
     const WalWriter* writer = nullptr;
     EventLoop* loop = nullptr;
-    BlockingPool* pool = nullptr;
     std::function<void()> on_done;  // must not destroy the checkpoint
   };
   WalCheckpoint(Env env, int64_t generation, std::vector<std::shared_ptr<WalMember>> members);

@@ -1,6 +1,6 @@
 // broker/replica/wal/wal_member.h
 //
-// WalMember is what the write-ahead log knows of one log. The log's seat and the WAL share it.
+// WalMember is what the write-ahead log knows of one log. The log's handle and the WAL share it.
 //
 // Thread-compatible: owned by the data loop.
 #pragma once
@@ -9,7 +9,6 @@
 #include <cstdint>
 #include <string>
 
-#include "base/blocking_pool.h"
 #include "base/ids.h"
 #include "base/task.h"
 #include "base/uuid.h"
@@ -24,8 +23,7 @@ class WalClient {
   // Whether the segments are synced up to `end`.
   virtual bool IsFlushedTo(Offset end) const = 0;
   // Runs `done` when the log's present or next flush has ended, or at once if none is possible.
-  // A flush that this call begins runs on `pool`.
-  virtual void FlushThen(BlockingPool* pool, Task done) = 0;
+  virtual void FlushThen(Task done) = 0;
 
  protected:
   ~WalClient() = default;

@@ -7,7 +7,7 @@
 //      [  large or declined  ][                      ][             )
 //                                                    ^ durable end, once the flush has ended
 //
-// Thread-compatible: owned by a LogSeat.
+// Thread-compatible: owned by a LogHandle.
 #pragma once
 
 #include <algorithm>
@@ -30,8 +30,8 @@ class WalSeat {
   WalSeat(const WalSeat&) = delete;
   WalSeat& operator=(const WalSeat&) = delete;
 
-  // The seat has got `log`, newly or back from the pool. Whatever it has not flushed needs a flush,
-  // unless the entries in `wal` still count.
+  // The handle has got `log`, newly or back from the pool. Whatever it has not flushed needs a
+  // flush, unless the entries in `wal` still count.
   void Take(const LogState& log, const WriteAheadLog& wal);
   // The log has left. Its entries stay in the WAL until somebody voids them.
   void Leave();

@@ -88,13 +88,14 @@ void WriteAheadLog::MaybeWrite() {
   writing_ = group.generation = current_.number;
   current_.bytes += WalPadded(std::ssize(group.bytes));
   QCHECK_LE(current_.bytes, kMaxGenerationBytes);
-  directory_->RunThen(
+  directory_->Submit(
+      DiskJob::kLog,
       [writer = writer_, group = std::move(group)]() mutable {
         absl::Status status = writer->Write(group.generation, &group.bytes);
         return std::pair(std::move(group), std::move(status));
       },
-      [this](std::pair<Group, absl::Status> written) {
-        OnWritten(std::move(written.first), written.second);
+      [this](absl::StatusOr<std::pair<Group, absl::Status>> written) {
+        OnWritten(std::move(written->first), written->second);
       });
   MaybeBeginCheckpoint(/*is_due=*/loop_->Now() - current_.began > kMaxGenerationAge ||
                        BUGGIFY("wal.checkpoint_soon", 0.1));
@@ -133,10 +134,9 @@ void WriteAheadLog::MaybeBeginCheckpoint(bool is_due) {
   const int64_t large = std::clamp(std::ssize(current_.members) * kGenerationBytesPerLog,
                                    kMinGenerationBytes, kFullGenerationBytes);
   if (!is_due && current_.bytes < large) return;
-  if (!checkpoint_pool_) checkpoint_pool_.emplace(directory_->pool(), /*parts=*/2);
   checkpoint_ = std::make_unique<WalCheckpoint>(
-      WalCheckpoint::Env{writer_.get(), loop_, &*checkpoint_pool_, [this] { MaybeRelease(); }},
-      current_.number, std::move(current_.members));
+      WalCheckpoint::Env{writer_.get(), loop_, [this] { MaybeRelease(); }}, current_.number,
+      std::move(current_.members));
   current_ = {.number = current_.number + 1, .bytes = 0, .began = MonoTime()};
   // A log may be in the middle of an append.
   loop_->Post(guard_.Wrap([this] {
@@ -150,13 +150,14 @@ void WriteAheadLog::MaybeRelease() {
       !MayUseDirectory() || std::exchange(is_releasing_, true)) {
     return;
   }
-  directory_->RunThen([writer = writer_, generation] { return writer->Release(generation); },
-                      [this](const absl::Status& released) {
-                        is_releasing_ = false;
-                        if (released.ok()) return checkpoint_.reset();
-                        // Otherwise the next tick tries again.
-                        if (!absl::IsResourceExhausted(released)) directory_->Fail(released);
-                      });
+  directory_->Submit(
+      DiskJob::kLog, [writer = writer_, generation] { return writer->Release(generation); },
+      [this](const absl::Status& released) {
+        is_releasing_ = false;
+        if (released.ok()) return checkpoint_.reset();
+        // Otherwise the next tick tries again.
+        if (!absl::IsResourceExhausted(released)) directory_->Fail(released);
+      });
 }
 
 bool WriteAheadLog::MayUseDirectory() const {
@@ -165,12 +166,10 @@ bool WriteAheadLog::MayUseDirectory() const {
 }
 
 void WriteAheadLog::ArmTick() {
-  if (std::exchange(is_ticking_, true)) return;
-  loop_->RunAfter(kIdleAfter, guard_.Wrap([this] { OnTick(); }));
+  if (!tick_.is_set()) tick_.RunAfter(kIdleAfter, [this] { OnTick(); });
 }
 
 void WriteAheadLog::OnTick() {
-  is_ticking_ = false;
   const bool is_idle = !std::exchange(was_used_, false);
   // A directory that returns has voided its entries, and the next append starts the ticks again.
   if (!MayUseDirectory()) return;

@@ -14,7 +14,6 @@
 #include <chrono>
 #include <cstdint>
 #include <memory>
-#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -22,7 +21,7 @@
 #include "absl/status/status.h"
 #include "base/clock.h"
 #include "base/guard.h"
-#include "base/pool_share.h"
+#include "broker/replica/timer.h"
 #include "broker/replica/wal/wal_checkpoint.h"
 #include "broker/replica/wal/wal_member.h"
 #include "broker/replica/wal/wal_policy.h"
@@ -31,7 +30,6 @@
 
 namespace quorate {
 
-class EventLoop;
 class LogDirectory;
 
 // The group commits and checkpoints of one log directory.
@@ -94,10 +92,9 @@ class WriteAheadLog {
   bool is_posted_ = false;    // MaybeWrite
   bool lacks_space_ = false;  // until the next tick
   bool was_used_ = false;     // since the last tick
-  bool is_ticking_ = false;
   bool is_releasing_ = false;
-  std::optional<PoolShare> checkpoint_pool_;
   std::unique_ptr<WalCheckpoint> checkpoint_;  // of the generation before; null: it is released
+  Timer tick_{loop_};
   Guard guard_;
 };
 

@@ -1,0 +1,56 @@
+#include "broker/replica/log_dirs/disk_jobs.h"
+
+#include "base/event_loop.h"
+#include "storage/damage.h"
+
+namespace quorate {
+
+bool IsDiskError(const absl::Status& status) {
+  return !status.ok() && !absl::IsResourceExhausted(status) && !IsHang(status) && !IsDamage(status);
+}
+
+DiskJobs::DiskJobs(const LogDirsEnv& env, int count,
+                   std::function<void(const absl::Status&)> on_late_error)
+    : loop_(env.loop),
+      common_pool_(env.pool),
+      on_late_error_(std::move(on_late_error)),
+      pool_(count == 1 ? env.pool : &share_.emplace(env.pool, count + 1)),  // one part is kCommon's
+      read_pool_(env.read_pool == nullptr ? pool_ : env.read_pool),
+      checkpoint_share_(pool_, /*parts=*/2) {
+  if (count > 1 && env.read_pool != nullptr) read_pool_ = &read_share_.emplace(read_pool_, count);
+}
+
+BlockingPool* DiskJobs::PoolFor(DiskJob kind) {
+  if (kind == DiskJob::kCheckpoint) return &checkpoint_share_;
+  if (kind == DiskJob::kCommon) return common_pool_;
+  return kind == DiskJob::kRead ? read_pool_ : pool_;
+}
+
+void DiskJobs::Start(const std::shared_ptr<Job>& job, DiskJobs* other) {
+  if ((hangs_ || (other != nullptr && other->hangs_)) && MaybeAbandon(job)) return;
+  const auto own = jobs_.insert(jobs_.end(), job);
+  const auto theirs = other == nullptr ? own : other->jobs_.insert(other->jobs_.end(), job);
+  PoolFor(job->kind)->RunThen(
+      loop_, [job = job.get()] { return job->is_abandoned ? Hangs() : job->Run(); },
+      guard_.Wrap([this, job, other, own, theirs](const absl::Status& status) {
+        jobs_.erase(own);
+        if (other != nullptr) other->jobs_.erase(theirs);
+        if (!job->is_abandoned) return job->Complete();
+        if (job->kind == DiskJob::kFiles && IsDiskError(status) &&
+            (absl::IsDataLoss(status) || absl::IsUnavailable(status)))
+          on_late_error_(status);
+      }));
+}
+
+void DiskJobs::Hang() {
+  hangs_ = true;
+  for (const std::shared_ptr<Job>& job : jobs_) MaybeAbandon(job);
+}
+
+bool DiskJobs::MaybeAbandon(const std::shared_ptr<Job>& job) {
+  if (job->kind == DiskJob::kLog || job->kind == DiskJob::kCheckpoint) return false;
+  if (!job->is_abandoned.exchange(true)) loop_->Post(guard_.Wrap([job] { job->Complete(); }));
+  return true;
+}
+
+}  // namespace quorate
