@@ -392,7 +392,7 @@ void SimNode::Crash(End end) {
   disk_.faults().is_unwritable = nullptr;
   disk_.faults().failing_writes = 0;
   if (running_->started) {
-    metadata_.last_durable_end = raft().core().durable_end().value();
+    metadata_.last_durable_end = durable_end();
     if (before_end) before_end(*this);
     if (has_corruption_ && end != End::kProcess && on_wipe) on_wipe(*this);
     metadata_.last_progress = Progress();
@@ -625,6 +625,14 @@ void SimNode::OnDisksChanged(Metadata metadata) {
 bool SimNode::DiskFails() {
   const bool was_hit = disk_.failed_reads() > 0 && NeedsRestart();
   return failure_expected_ || disk_.faults().failing_reads != 0 || was_hit;
+}
+
+int64_t SimNode::durable_end() const {
+  if (!up() || !running_->started) return metadata_.last_durable_end;
+  const RaftNode& raft = running_->node->raft();
+  const int64_t known = raft.core().durable_end().value();
+  if (raft.core().truncations() > 0 || raft.snapshots_installed() > 0) return known;
+  return std::max(known, std::min(metadata_.last_durable_end, raft.log().recovery().end.value()));
 }
 
 SimNode::QuorumProgress SimNode::Progress() const {

@@ -240,8 +240,9 @@ class SimNode {
   bool is_controller() const { return id_.value() <= around_.scenario.controllers; }
   const std::string& host() const { return host_; }
   uint64_t incarnation() const { return incarnation_; }
-  // What the metadata log had flushed when the latest process ended.
-  int64_t last_durable_end() const { return metadata_.last_durable_end; }
+  // What its metadata log has flushed, now or when the latest process ended. A process that lacks
+  // the space to rewrite the log's tail knows less than that, until it truncates or flushes.
+  int64_t durable_end() const;
   // The same for the disks of the metadata log that were replaced, the longest.
   int64_t lost_durable_end() const { return metadata_.lost_durable_end; }
   // The replica of the metadata log that this node is, or was when its latest process ended.

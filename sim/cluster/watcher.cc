@@ -128,7 +128,7 @@ void Watcher::Look() {
     const auto& node = nodes_[i];
     commits_.OnDiskLost(node->id().value(), node->lost_durable_end());
     if (!node->up()) {
-      commits_.OnDurableEnd(node->id().value(), node->last_durable_end());
+      commits_.OnDurableEnd(node->id().value(), node->durable_end());
       std::optional<SeenQuorum>& seen = seen_[i];
       changed = changed || seen.has_value();
       seen.reset();
@@ -251,7 +251,7 @@ void Watcher::LookAtVotes(SimNode& node) {
   terms_.OnTerm(id, node.incarnation(), leader.term.value(), leader.leader == node.id());
   metadata_.OnCommitIndex(id, node.incarnation(), raft.commit_index().value(),
                           raft.log_end_index().value());
-  commits_.OnDurableEnd(id, raft.core().durable_end().value());
+  commits_.OnDurableEnd(id, node.durable_end());
   if (raft.core().truncations() == 0) {
     recoveries_.OnOpened(id, kMetadataLog, raft.log().recovery().end.value());
   } else {
