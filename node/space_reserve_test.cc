@@ -108,7 +108,7 @@ TEST_F(SpaceReserveTest, ItIsFilledUpOnceThereIsSpace) {
   SpaceReserve files(&disk_, {"/data"});
   Fill(files);
   while (Append(files, kMetadataLog, 100'000).ok()) continue;
-  Fill(files);                         // takes what the last one left of the reserve
+  Fill(disk_);                         // takes what the last one left of the reserve
   const std::string large(5000, 'x');  // some bytes are always left
   EXPECT_FALSE(files.WriteFileAtomically(kVote, large).ok());
   EXPECT_TRUE(files.Open(kLog, OpenMode::kCreateFresh).ok());  // empties it

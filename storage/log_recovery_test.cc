@@ -530,7 +530,8 @@ TEST_F(LogRecoveryTest, AWholeTopicIdIsNotReplaced) {
   });
   ASSERT_TRUE(Open(false).ok());
   files_.set_hook(nullptr);
-  EXPECT_EQ(changes, std::vector{MemoryFileSystem::Op::kSync}) << "durable, in its place";
+  EXPECT_EQ(changes, (std::vector{MemoryFileSystem::Op::kWrite, MemoryFileSystem::Op::kSync}))
+      << "written again and synced, in its place";
   EXPECT_EQ(RecordsOf(*log_), Numbers(0, 2));
 }
 

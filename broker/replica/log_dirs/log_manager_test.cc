@@ -191,13 +191,11 @@ TEST_F(LogManagerTest, AMarkDoesNotVouchForALogThatWasPutAsideUnrecovered) {
   Begin();
   manager_->opener().BringBack(name_);
   const std::string segment = "/d/t-0/00000000000000000000.log";
-  files_.set_hook([&](MemoryFileSystem::Op, const std::string& path) {
-    return path == segment ? absl::ResourceExhaustedError("no descriptor") : absl::OkStatus();
-  });
+  files_.FailReads(segment);
   manager_->opener().Open(name_, LogConfig(), Uuid(),
                           [](auto opened) { EXPECT_FALSE(opened.ok()); });
   loop_.RunPosted();
-  files_.set_hook(nullptr);
+  files_.MendReads(segment);
   EXPECT_EQ(Open()->recovery().segments_scanned, 1);
 }
 
