@@ -9,6 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from harness import faults, wal
+from harness.command import quorate
 from harness.faults.loop_disk import run
 from harness.fixture import consume_lines, create, produce_lines
 from harness.keyed_load import KeyedLoad
@@ -65,11 +66,14 @@ def test_a_retry_after_a_failed_fsync_is_durable(node_and_disk):
     produce_lines(node, "t", lines[:1])
     with ThreadPoolExecutor() as background:
         with exhausted(disk, "t-0/*.log"):
-            produced = background.submit(produce_lines, node, "t", lines[1:])
+            # One batch, because a later append would make the kernel write its last page again.
+            produced = background.submit(quorate, "produce", "t", "-X", "linger.ms=500",
+                                         "--bootstrap-server", node.address,
+                                         stdin="\n".join(lines[1:]) + "\n")
             assert node.exits_with(1)
         assert "fdatasync" in node.log()
         node.start()
-        produced.result()
+        assert produced.result()[0] == 0
     assert node.stop() == 0
     reboot(node, disk)
     assert consume_lines(node, "t") == lines
