@@ -26,6 +26,9 @@ void H1b(Stage& stage) {
     stage.Restart(node, End::kMachine, milliseconds(100));
     stage.PauseProducers(false);
     stage.WaitForAllInSync();
+    const std::vector<std::string> none;
+    for (const std::string& name : node.disk().List(SimNode::kDirectory).value_or(none))
+      stage.Expect(!name.ends_with(".stray"), "no log is corrupt, but there is " + name);
   }
 }
 

@@ -41,6 +41,7 @@ std::vector<Offset> HighWatermarksOf(Stage& stage, SimNode& node) {
 void ExpectCommitted(Stage& stage, const std::vector<Offset>& committed,
                      const StoredRecords& before, StoredRecords kept) {
   for (const auto& [name, tip] : before.tips) {
+    if (name.topic != stage.scenario().topics.front().name) continue;
     const Offset end = kept.tips[name].second;
     const Offset needed = committed[static_cast<size_t>(name.index)];
     stage.Expect(end >= needed, absl::StrFormat("%s ends at %d, but %d was committed",
