@@ -31,9 +31,6 @@ namespace {
 // Consecutive entries of a log become one write. All logs together buffer at most so much.
 constexpr size_t kMaxReplayBuffered = 16 << 20;
 
-// So many logs sync only their own files. A sync of the whole disk also waits for other processes.
-constexpr size_t kMaxLogsReplayedAlone = 4;
-
 // A kept WAL's files end with ".NONCE.kept-wal". This one beside them names the missing logs.
 constexpr std::string_view kMissingLogsName = "wal.missing";
 constexpr std::string_view kKeptWalEnding = ".kept-wal";
@@ -159,7 +156,7 @@ class LogReplay {
           return absl::DataLossError(path + ": a write has not reached the disk");
       }
     }
-    return files_->SyncDirectory(path_);
+    return continues_flush_ ? absl::OkStatus() : files_->SyncDirectory(path_);
   }
 
   const std::string& directory() const { return directory_; }
@@ -277,6 +274,10 @@ class LogReplay {
       epochs.Assign(run.epoch, run.first);
     }
     if (epochs.version() != version) Q_RETURN_IF_ERROR(note.Write(epochs));
+    continues_flush_ = written_.size() == 1 && segment_ < flushed_ &&
+                       note.sequence() == manifest_->note_sequence &&
+                       manifest_->epochs.EpochAt(flushed_ - 1) == runs_.back().epoch;
+    if (continues_flush_) return absl::OkStatus();
     // A note that was right already may be in the page cache alone.
     Q_ASSIGN_OR_RETURN(const std::string bytes, ReadIfPresent(kFlushMarkName));
     return Write(PathOf(kFlushMarkName), 0, bytes);
@@ -298,6 +299,8 @@ class LogReplay {
   Offset flushed_{0};
   std::set<Offset> segments_;
   std::map<std::string, std::vector<WrittenRange>> written_;  // by path; ascending and disjoint
+  // The batches are in the segment and the epoch of the last flush, which has synced all else.
+  bool continues_flush_ = false;
   std::vector<EpochRun> runs_;
   std::string buffer_;  // for `position_` in `segment_`
   Offset segment_ = kNoOffset;
@@ -345,10 +348,8 @@ absl::StatusOr<WalReplay> ReplayScoped(FileSystem& files, const std::string& dir
   for (const auto& [place, names] : written) {
     replay.logs += std::ssize(names);
     // This only makes the syncs below cheap, because it may hide errors.
-    const bool trusts_sync_all = MUTANT("wal-trusts-syncfs");
-    if (names.size() > kMaxLogsReplayedAlone || trusts_sync_all)
-      Q_RETURN_IF_ERROR(files.SyncAll(place, names));
-    if (trusts_sync_all) continue;
+    Q_RETURN_IF_ERROR(files.SyncAll(place, names));
+    if (MUTANT("wal-trusts-syncfs")) continue;
     for (const std::string& name : names) Q_RETURN_IF_ERROR(logs.at(name).Sync());
     Q_RETURN_IF_ERROR(files.SyncDirectory(place));
   }

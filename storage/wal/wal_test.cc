@@ -400,6 +400,25 @@ TEST(WalTest, ItStaysUntilEachFileOfAReplayIsSynced) {
   }
 }
 
+TEST(WalTest, AReplayWritesOnlyTheSegmentUnlessAnEpochHasBegunSinceTheLastFlush) {
+  for (const int32_t epoch : {1, 2}) {
+    WalWorld world;
+    ASSERT_TRUE(world.Append("a").ok() && world.Checkpoint().ok() && world.Append("b", epoch).ok());
+    world.log.reset();
+    world.files.Kill();
+    bool has_written_note = false;
+    world.files.set_hook([&](MemoryFileSystem::Op op, const std::string& path) {
+      has_written_note |= op == MemoryFileSystem::Op::kWrite && path.ends_with("flush-mark");
+      return absl::OkStatus();
+    });
+    ASSERT_EQ(EmptyWal(world.files, "data"), absl::OkStatus());
+    EXPECT_EQ(has_written_note, epoch == 2);
+    world.LosePower();
+    ASSERT_EQ(world.Open(), absl::OkStatus());
+    EXPECT_EQ(RecordsOf(*world.log), (WalWorld::Records{{0, "a"}, {1, "b"}}));
+  }
+}
+
 TEST(WalTest, AReplayNoticesPagesThatWereDroppedWithTheirError) {
   WalWorld world;
   ASSERT_TRUE(world.Append(std::string(200, 'a')).ok());
@@ -407,7 +426,8 @@ TEST(WalTest, AReplayNoticesPagesThatWereDroppedWithTheirError) {
   world.files.Kill();
   const std::string segment = "data/t-0/00000000000000000000.log";
   world.files.set_hook([&](MemoryFileSystem::Op op, const std::string& path) {
-    if (op == MemoryFileSystem::Op::kSync && path == segment) world.FlipByte(segment, 100);
+    if (op == MemoryFileSystem::Op::kSync && path == segment)
+      world.files.CorruptByte(segment, 100, '\0');
     return absl::OkStatus();
   });
   EXPECT_TRUE(absl::IsDataLoss(EmptyWal(world.files, "data")));
