@@ -4,6 +4,7 @@ import json
 import os
 import pathlib
 import re
+import shutil
 import subprocess
 
 import pytest
@@ -53,8 +54,9 @@ def flood(node, disk):
     exhaust(node, disk, "t")
 
 
-def check_is_freed(node, disk):
-    eventually(lambda: check(disk.free_bytes() > 8 * MB, node.log_tail()), "no space is freed", 60)
+def check_is_freed(node, disk, seconds=60):
+    eventually(lambda: check(disk.free_bytes() > 8 * MB, node.log_tail()), "no space is freed",
+               seconds)
     produce_lines(node, "small", ["after"])
     check(consume_lines(node, "small") == ["before", "after"], "the other topic's records differ")
 
@@ -98,9 +100,15 @@ def test_many_partitions_do_not_exhaust_the_reserve(fixture, loop_disk, kind, wa
     produce_lines(node, "small", ["before"])
     flood(node, disk)
     on(node, *WAYS[way])
-    check_is_freed(node, disk)
-    eventually(lambda: not [path for path in disk.directory.glob("*/00000000000000000000.log")
-                            if path.parent.name not in ("small-0", "__cluster_metadata-0")],
+    check_is_freed(node, disk, 300)  # A full btrfs commits a transaction for each failed write.
+
+    def holders():
+        """Closing the logs frees their preallocated space, so the topic may stay restorable."""
+        may_keep = way == "delete" and disk.free_bytes() > shutil.disk_usage(node.data).total / 10
+        return {path.parent.name for path in disk.directory.glob("*/00000000000000000000.log")
+                if not (may_keep and path.parent.suffix == ".kept")}
+
+    eventually(lambda: not {name for name in holders() if not name.startswith(("small", "__"))},
                "some partitions keep their records", 60)
 
 
