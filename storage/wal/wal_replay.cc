@@ -15,6 +15,7 @@
 #include "base/check.h"
 #include "base/crc32c.h"
 #include "base/fault_point.h"
+#include "base/mutex.h"
 #include "base/status_macros.h"
 #include "storage/flush_mark.h"
 #include "storage/log_files.h"
@@ -31,6 +32,9 @@ namespace {
 // Consecutive entries of a log become one write. All logs together buffer at most so much.
 constexpr size_t kMaxReplayBuffered = 16 << 20;
 
+// The pool runs only as many of them at once as the disk's latency needs.
+constexpr size_t kMaxSyncHelpers = 64;
+
 // A kept WAL's files end with ".NONCE.kept-wal". This one beside them names the missing logs.
 constexpr std::string_view kMissingLogsName = "wal.missing";
 constexpr std::string_view kKeptWalEnding = ".kept-wal";
@@ -43,6 +47,7 @@ struct ReplayScope {
   bool may_be_outdated = false;
   std::string suffix = {};                       // of a kept WAL
   std::set<std::string, std::less<>> only = {};  // empty: all logs
+  BlockingPool* pool = nullptr;
 };
 
 // Whether `stored` begins with a batch that a later leader has put in the place of `batch`.
@@ -307,6 +312,45 @@ class LogReplay {
   int64_t position_ = 0;
 };
 
+// Syncs logs side by side, since each fsync waits for the device. Thread-safe.
+class ReplaySyncs {
+ public:
+  // Returns the first error. The caller works too, so it never waits for a thread of `pool`.
+  static absl::Status Run(std::vector<const LogReplay*> logs, BlockingPool* pool) {
+    const size_t helpers = pool == nullptr ? 0 : std::min(logs.size() - 1, kMaxSyncHelpers);
+    const auto syncs = std::make_shared<ReplaySyncs>(std::move(logs));
+    for (size_t i = 0; i < helpers; ++i) pool->Run([syncs] { syncs->Work(); });
+    syncs->Work();
+    const MutexLock lock(&syncs->mu_);
+    while (syncs->running_ > 0) syncs->mu_.Wait();
+    return syncs->status_;
+  }
+
+  explicit ReplaySyncs(std::vector<const LogReplay*> logs) : waiting_(std::move(logs)) {}
+
+ private:
+  void Work() {
+    mu_.Lock();
+    while (!waiting_.empty() && status_.ok()) {
+      const LogReplay* const log = waiting_.back();
+      waiting_.pop_back();
+      ++running_;
+      mu_.Unlock();
+      const absl::Status synced = log->Sync();
+      mu_.Lock();
+      --running_;
+      status_.Update(synced);
+    }
+    mu_.Unlock();
+    mu_.WakeAll();
+  }
+
+  Mutex mu_;
+  std::vector<const LogReplay*> waiting_ ABSL_GUARDED_BY(mu_);
+  int running_ ABSL_GUARDED_BY(mu_) = 0;
+  absl::Status status_ ABSL_GUARDED_BY(mu_);
+};
+
 absl::StatusOr<WalReplay> ReplayScoped(FileSystem& files, const std::string& directory,
                                        const ReplayScope& scope) {
   WalReplay replay;
@@ -350,7 +394,9 @@ absl::StatusOr<WalReplay> ReplayScoped(FileSystem& files, const std::string& dir
     // This only makes the syncs below cheap, because it may hide errors.
     Q_RETURN_IF_ERROR(files.SyncAll(place, names));
     if (MUTANT("wal-trusts-syncfs")) continue;
-    for (const std::string& name : names) Q_RETURN_IF_ERROR(logs.at(name).Sync());
+    std::vector<const LogReplay*> to_sync;
+    for (const std::string& name : names) to_sync.push_back(&logs.at(name));
+    Q_RETURN_IF_ERROR(ReplaySyncs::Run(std::move(to_sync), scope.pool));
     Q_RETURN_IF_ERROR(files.SyncDirectory(place));
   }
   return replay;
@@ -368,8 +414,9 @@ absl::StatusOr<WalReplay> ReplayCurrent(FileSystem& files, const std::string& di
 }  // namespace
 
 absl::StatusOr<WalReplay> ReplayWal(FileSystem& files, const std::string& directory,
-                                    const MovedLogFinder& find_moved) {
-  return ReplayCurrent(files, directory, {.find_moved = find_moved, .creates_logs = true});
+                                    const MovedLogFinder& find_moved, BlockingPool* pool) {
+  return ReplayCurrent(files, directory,
+                       {.find_moved = find_moved, .creates_logs = true, .pool = pool});
 }
 
 absl::StatusOr<WalReplay> ReplayWalIntoPresentLogs(FileSystem& files,

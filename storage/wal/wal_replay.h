@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "base/blocking_pool.h"
 #include "base/file_system.h"
 #include "base/ids.h"
 #include "base/uuid.h"
@@ -50,9 +51,11 @@ struct WalReplay {
 using MovedLogFinder = std::function<std::string(const std::string& name)>;
 
 // Leaves the WAL in place; RemoveWal follows. REQUIRES: no log that it writes to is open.
+// The threads of `pool`, which may be null, help to sync the logs.
 // DURABLE: when OK. ERRORS: as FileSystem.
 absl::StatusOr<WalReplay> ReplayWal(FileSystem& files, const std::string& directory,
-                                    const MovedLogFinder& find_moved = nullptr);
+                                    const MovedLogFinder& find_moved = nullptr,
+                                    BlockingPool* pool = nullptr);
 
 // The same for a tool that does not know the other log directories, and so creates no log.
 absl::StatusOr<WalReplay> ReplayWalIntoPresentLogs(FileSystem& files, const std::string& directory);

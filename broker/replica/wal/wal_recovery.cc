@@ -70,7 +70,7 @@ absl::StatusOr<WalReplay> ReplayAndRetire(const LogDirsEnv& env, const std::stri
   // Data files alone are left from a creation or a removal.
   if (!files.Exists(directory + "/" + WalFileName(1)) && !HasWal(files, directory))
     return WalReplay();
-  Q_ASSIGN_OR_RETURN(WalReplay replay, ReplayWal(files, directory, find_moved));
+  Q_ASSIGN_OR_RETURN(WalReplay replay, ReplayWal(files, directory, find_moved, env.pool));
   LOG_IF(INFO, replay.logs > 0) << directory << ": replayed the write-ahead log into "
                                 << replay.logs << " partitions";
   if (!replay.fault.empty()) {
