@@ -211,7 +211,8 @@ void AssignedReplicas::ApplyPartition(const TopicPartition& id, const MetadataIm
 }
 
 void AssignedReplicas::Open(Partition* partition) {
-  if (departures_.MayOpen(partition)) partition->lifecycle().Open();
+  departures_.WhenFree(partition->log_name(),
+                       partition->guard().Wrap([partition] { partition->lifecycle().Open(); }));
 }
 
 void AssignedReplicas::Drop(const TopicPartition& id, const MetadataImage& previous) {
@@ -225,7 +226,7 @@ void AssignedReplicas::Drop(const TopicPartition& id, const MetadataImage& previ
       !MUTANT("delete-unassigned-logs")) {
     to_quarantine_.insert(id);
   }
-  departures_.Begin(partition.get());
+  departures_.Begin(partition->log_name());
   Retire(std::move(partition));
 }
 
@@ -248,14 +249,13 @@ void AssignedReplicas::DestroySoon(Retired::iterator retired) {
 
 void AssignedReplicas::OnRetired(Retired::iterator retired, std::unique_ptr<Log> log) {
   Partition* const partition = retired->get();
-  departures_.End(partition);
   DestroySoon(retired);
   if (is_stopping()) {
     if (log != nullptr) {
       stop_->logs.push_back({partition->log_name(), std::move(log), partition->high_watermark()});
     }
-    FinishStop();
-    return;
+    departures_.End(partition->log_name());
+    return FinishStop();
   }
   const bool must_quarantine = to_quarantine_.erase(partition->id()) > 0;
   // The log may be needed again if its topic can be restored, or already is.
@@ -267,7 +267,7 @@ void AssignedReplicas::OnRetired(Retired::iterator retired, std::unique_ptr<Log>
   } else {
     env_->logs->remover().Remove(partition->log_name(), std::move(log));
   }
-  for (Partition* const next : departures_.TakeWaiting(*partition)) Open(next);
+  departures_.End(partition->log_name());
 }
 
 void AssignedReplicas::Renew(const TopicPartition& id) {
@@ -285,10 +285,9 @@ void AssignedReplicas::Stop(bool clean, Task done) {
   QCHECK(!is_stopping());
   stop_ = Stopping{clean, std::move(done)};
   env_->purgatory->AnswerAll();
-  departures_.DropWaiting();
   auto partitions = partitions_.TakeAll();
   // All are noted before the first retires, so that the stop ends once and last.
-  for (const auto& [id, partition] : partitions) departures_.Begin(partition.get());
+  for (const auto& [id, partition] : partitions) departures_.Begin(partition->log_name());
   for (auto& [id, partition] : partitions) Retire(std::move(partition));
   if (partitions.empty()) FinishStop();
 }

@@ -19,6 +19,7 @@
 
 #include "base/guard.h"
 #include "broker/replica/log_dirs/departures.h"
+#include "broker/replica/partition/partition.h"
 #include "broker/replica/partition_table.h"
 #include "metadata/metadata_delta.h"
 
@@ -38,7 +39,6 @@ class AssignedReplicas {
   const PartitionTable::Map& all() const { return partitions_.all(); }
   // Null if the partition is not on this broker.
   Partition* Find(const TopicPartition& id) const { return partitions_.Find(id); }
-  const Departures& departures() const { return departures_; }
   // True if the image gives this broker a replica of the partition.
   bool IsAssigned(const TopicPartition& id) const;
   // The error for a request for a partition that is not on this broker.
@@ -61,6 +61,10 @@ class AssignedReplicas {
   void SetAsideUnassigned();
   // Replaces a partition that has left by a new one, which tries to open the same log.
   void Renew(const TopicPartition& id);
+  // A directory hangs, so the partitions that are leaving stop waiting for it.
+  void OnDirectoryHangs(const absl::Status& why) {
+    for (const auto& one : retired_) one->lifecycle().GoOffline(why);
+  }
   // Makes all partitions leave, and then closes their logs. See ReplicaManager::Stop.
   void Stop(bool clean, Task done);
 

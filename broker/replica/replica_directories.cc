@@ -33,12 +33,14 @@ ReplicaDirectories::ReplicaDirectories(PartitionEnv* env, AssignedReplicas& repl
     : env_(env),
       replicas_(replicas),
       mover_(*env),
-      returns_({env,
-                [this](const LogDirectory& directory) {
-                  return replicas_.is_settled() && !replicas_.HasRetiredIn(directory);
-                },
-                [this](const TopicPartition& id) { replicas_.Renew(id); },
-                [this](const std::string& directory) { OnReturned(directory); }}) {}
+      returns_(
+          {env,
+           [this](const LogDirectory& directory) {
+             return replicas_.is_settled() && !replicas_.HasRetiredIn(directory);
+           },
+           [this](const TopicPartition& id) { replicas_.Renew(id); },
+           [this](const std::string& directory) { OnReturned(directory); },
+           [this] { return env_->logs->remover().deletions().Permanent(replicas_.image()); }}) {}
 
 bool ReplicaDirectories::WasLeftCleanly(const std::string& directory) const {
   const LogDirectory* const found = env_->logs->directories().ByPath(directory);
@@ -80,8 +82,7 @@ void ReplicaDirectories::OnHangs(const std::string& directory, const absl::Statu
   QCHECK(found != nullptr);
   returns_.Cancel(found);
   found->Hang(why);
-  for (Partition* const partition : replicas_.departures().All())
-    partition->lifecycle().GoOffline(why);
+  replicas_.OnDirectoryHangs(why);
 }
 
 void ReplicaDirectories::OnResponds(const std::string& directory) {

@@ -1,49 +1,62 @@
 // broker/replica/log_dirs/departures.h
 //
-// Departures has the partitions that are leaving this broker, until no job runs on their logs.
-// Partitions that need the same place on the disk have to wait: a topic that is created again under
-// the old name needs the directory, and a topic that is restored under another name needs the log
-// itself.
-//
-//   Begin(old) -> MayOpen(new)? no -> End(old) -> {new}: MayOpen(new)? yes
+// Departures knows the logs that are leaving this broker, until no job runs on them. Logs that need
+// the same place on the disk have to wait: a topic that is created again under the old name needs
+// the directory, and a topic that is restored under another name needs the log itself.
 //
 // Thread-compatible: owned by the data loop.
 #pragma once
 
+#include <array>
 #include <map>
-#include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
-#include "broker/replica/partition/partition.h"
+#include "base/check.h"
+#include "base/task.h"
+#include "broker/replica/log_dirs/log_name.h"
 
 namespace quorate {
 
+// Bounded by the partitions that are leaving, and those that were assigned meanwhile.
 class Departures {
  public:
-  // The partition begins to leave, and no longer waits for others.
-  void Begin(Partition* partition);
-  // The partition has left. REQUIRES: Begin was called for it.
-  void End(Partition* partition);
-  // The partitions that waited for `left`, which has left. Each may have to wait for another one.
-  std::vector<Partition*> TakeWaiting(const Partition& left);
-
-  // False if another partition has to leave first: then `partition` waits.
-  bool MayOpen(Partition* partition);
-  // Drops the waiting partitions: none of them will open.
-  void DropWaiting();
-
-  bool empty() const { return leaving_.empty(); }
-  // Those that are leaving.
-  std::vector<Partition*> All() const;
+  void Begin(const LogName& name) {
+    for (const std::string& key : KeysOf(name)) ++places_[key].leaving;
+  }
+  // Runs the tasks whose wait is over. REQUIRES: Begin was called for `name`.
+  void End(const LogName& name) {
+    for (const std::string& key : KeysOf(name)) {
+      const auto place = places_.find(key);
+      QCHECK(place != places_.end());
+      if (--place->second.leaving > 0) continue;
+      const auto freed = places_.extract(place);
+      for (auto& [next, task] : freed.mapped().waiting) WhenFree(next, std::move(task));
+    }
+  }
+  // Runs `task` once no log with the directory name or the id of `name` is leaving, or at once.
+  void WhenFree(const LogName& name, Task task) {
+    for (const std::string& key : KeysOf(name)) {
+      const auto place = places_.find(key);
+      if (place != places_.end()) return place->second.waiting.push_back({name, std::move(task)});
+    }
+    task();
+  }
+  bool empty() const { return places_.empty(); }
 
  private:
-  // By the name of the log's directory.
-  std::multimap<std::string, Partition*> leaving_;
-  std::map<std::string, PartitionRef> wait_for_name_;
-  // The same by id.
-  std::multiset<TopicPartition> leaving_ids_;
-  std::map<TopicPartition, PartitionRef> wait_for_id_;
+  // A directory name, or the id of a partition.
+  struct Place {
+    int leaving = 0;
+    std::vector<std::pair<LogName, Task>> waiting;
+  };
+  static std::array<std::string, 2> KeysOf(const LogName& name) {
+    return {name.DirectoryName(),
+            name.topic_id.ToString() + "/" + std::to_string(name.partition.value())};
+  }
+
+  std::map<std::string, Place> places_;
 };
 
 }  // namespace quorate

@@ -1,79 +1,50 @@
-// A test per promise of Departures.
 #include "broker/replica/log_dirs/departures.h"
 
 #include <gtest/gtest.h>
 
-#include <list>
-#include <memory>
 #include <string>
-#include <vector>
-
-#include "base/testing/test_loop.h"
-#include "broker/replica/testing/replica_cluster.h"
 
 namespace quorate {
 namespace {
 
 struct DeparturesTest : ::testing::Test {
-  Partition* Make(const std::string& topic, uint8_t id) {
-    return &partitions.emplace_back(&env, LogName{topic, PartitionIndex(0), Uuid({id})},
-                                    ReplicaConfig());
+  static LogName Name(const std::string& topic, uint8_t id) {
+    return {topic, PartitionIndex(0), Uuid({id})};
   }
-  using Partitions = std::vector<Partition*>;
+  void Open(const LogName& name) {
+    departures.WhenFree(name, [this] { ++opened; });
+  }
 
-  TestLoop loop;
-  PartitionEnv env = testing::EnvOn(&loop);
-  std::list<Partition> partitions;
   Departures departures;
+  int opened = 0;
 };
 
 TEST_F(DeparturesTest, APartitionOpensAtOnceWhereNobodyLeaves) {
-  departures.Begin(Make("a", 1));
-  EXPECT_TRUE(departures.MayOpen(Make("b", 2)));
+  departures.Begin(Name("a", 1));
+  Open(Name("b", 2));
+  EXPECT_EQ(opened, 1);
 }
 
-TEST_F(DeparturesTest, ATopicMadeAgainWaitsForTheDirectory) {
-  const auto old = Make("a", 1);
-  const auto next = Make("a", 2);
-  departures.Begin(old);
-  EXPECT_FALSE(departures.MayOpen(next));
-  departures.End(old);
-  EXPECT_EQ(departures.TakeWaiting(*old), Partitions{next});
-  EXPECT_TRUE(departures.MayOpen(next));
-  EXPECT_TRUE(departures.empty());
+TEST_F(DeparturesTest, ATopicWaitsForItsDirectoryNameAndForItsLogUnderAnotherName) {
+  for (const LogName& next : {Name("a", 2), Name("b", 1), Name("a", 1)}) {
+    opened = 0;
+    departures.Begin(Name("a", 1));
+    Open(next);
+    EXPECT_EQ(opened, 0);
+    departures.End(Name("a", 1));
+    EXPECT_EQ(opened, 1);
+    EXPECT_TRUE(departures.empty());
+  }
 }
 
-TEST_F(DeparturesTest, ATopicThatIsBackUnderAnotherNameWaitsForItsLog) {
-  const auto old = Make("a", 1);
-  const auto next = Make("b", 1);
-  departures.Begin(old);
-  EXPECT_FALSE(departures.MayOpen(next));
-  departures.End(old);
-  EXPECT_EQ(departures.TakeWaiting(*old), Partitions{next});
-}
-
-TEST_F(DeparturesTest, TheLastOfSeveralThatLeaveOnePlaceLetsTheNextOpen) {
-  const auto first = Make("a", 1);
-  const auto second = Make("a", 2);
-  const auto next = Make("a", 3);
-  departures.Begin(first);
-  departures.Begin(second);
-  EXPECT_FALSE(departures.MayOpen(next));
-  departures.End(first);
-  EXPECT_TRUE(departures.TakeWaiting(*first).empty());
-  departures.End(second);
-  EXPECT_EQ(departures.TakeWaiting(*second), Partitions{next});
-}
-
-TEST_F(DeparturesTest, APartitionThatLeavesDoesNotWaitAnyMore) {
-  const auto old = Make("a", 1);
-  const auto next = Make("a", 2);
-  departures.Begin(old);
-  EXPECT_FALSE(departures.MayOpen(next));
-  departures.Begin(next);
-  departures.End(next);
-  departures.End(old);
-  EXPECT_TRUE(departures.TakeWaiting(*old).empty());
+TEST_F(DeparturesTest, TheLastOfSeveralThatLeaveItsPlacesLetsTheNextOpen) {
+  for (const LogName& old : {Name("a", 1), Name("a", 2), Name("b", 3)}) departures.Begin(old);
+  Open(Name("a", 3));
+  departures.End(Name("a", 1));
+  departures.End(Name("a", 2));
+  EXPECT_EQ(opened, 0);
+  departures.End(Name("b", 3));
+  EXPECT_EQ(opened, 1);
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include "base/check.h"
 #include "base/event_loop.h"
 #include "base/status_macros.h"
+#include "broker/replica/partition/partition_directory.h"
 #include "storage/wal/wal_replay.h"
 
 namespace quorate {
@@ -15,10 +16,26 @@ constexpr Micros kReturnPause = Millis(100);
 // An attempt that runs out of space may have read a whole write-ahead log.
 constexpr Micros kFailedReturnPause = Millis(2000);
 
+// Frees space for a replay. The logs stay, because it would take them for missing. BLOCKS.
+absl::Status RemoveSegmentsOf(FileSystem* files, const std::string& path,
+                              const std::set<Uuid>& topics) {
+  Q_ASSIGN_OR_RETURN(const std::vector<std::string> logs, files->List(path));
+  for (const std::string& name : logs) {
+    const std::string log = path + "/" + name;
+    if (!ParsePartitionDirectory(name) || !DeletedTopicIn(files, log, topics)) continue;
+    for (const std::string& file : files->List(log).value_or(std::vector<std::string>())) {
+      if (file.ends_with(".log")) Q_RETURN_IF_ERROR(files->Remove(log + "/" + file));
+    }
+  }
+  return absl::OkStatus();
+}
+
 // BLOCKS.
 absl::StatusOr<std::vector<std::string>> CloseAndList(FileSystem* files, const std::string& path,
                                                       std::vector<std::unique_ptr<Log>> logs,
-                                                      WalWriter& wal, bool is_unrecovered) {
+                                                      WalWriter& wal, bool is_unrecovered,
+                                                      const std::set<Uuid>& purged) {
+  if (is_unrecovered) Q_RETURN_IF_ERROR(RemoveSegmentsOf(files, path, purged));
   if (is_unrecovered) Q_RETURN_IF_ERROR(EmptyWal(*files, path));
   for (std::unique_ptr<Log>& log : logs) {
     if (IsDiskError(log->failure())) return log->failure();
@@ -100,8 +117,8 @@ void DirectoryReturns::Advance(const Attempt& attempt, const std::vector<std::st
       DiskJob::kLog,
       [files = env_.shared->logs->file_system(), path = directory->path(),
        wal = directory->wal().writer(), is_unrecovered = directory->is_unrecovered(),
-       logs = Renew(open, directory)]() mutable {
-        return CloseAndList(files, path, std::move(logs), *wal, is_unrecovered);
+       purged = env_.purged_topics(), logs = Renew(open, directory)]() mutable {
+        return CloseAndList(files, path, std::move(logs), *wal, is_unrecovered, purged);
       },
       [this, &attempt, watch = attempt.guard.watch(),
        directory](const absl::StatusOr<std::vector<std::string>>& found) {

@@ -17,6 +17,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -39,6 +40,8 @@ class DirectoryReturns {
     // Replaces a retired replica by a new one, which tries to open its log.
     std::function<void(const TopicPartition&)> renew;
     std::function<void(const std::string& directory)> on_returned;
+    // The topics that are deleted permanently.
+    std::function<std::set<Uuid>()> purged_topics;
   };
   explicit DirectoryReturns(Env env) : env_(std::move(env)) {}
 

@@ -102,7 +102,7 @@ void ReplicaLifecycle::Become(ReplicaState::Any next) {
 // --- Opening ---
 
 void ReplicaLifecycle::Open() {
-  if (!handle_.is_idle() || log() != nullptr) return;
+  if (current_.Is<Leaving>() || !handle_.is_idle() || log() != nullptr) return;
   const LogName& name = partition_.log_name();
   const bool is_complete = IsElectable() && FirstCompleteEpoch(metadata_) == LeaderEpoch(0);
   const Uuid stated = metadata_.DirectoryOf(env_->broker);
@@ -132,9 +132,7 @@ void ReplicaLifecycle::OnOpened(const absl::StatusOr<Offset>& opened) {
     LOG_EVERY_T(WARNING, 10) << partition_.log_name().DirectoryName()
                              << ": cannot be opened now: " << opened.status();
     if (!is_offline()) Become(Opening{.shortage = opened.status()});
-    env_->loop->RunAfter(kShortageRetry, partition_.guard().Wrap([this] {
-      if (!current_.Is<Leaving>()) Open();
-    }));
+    env_->loop->RunAfter(kShortageRetry, partition_.guard().Wrap([this] { Open(); }));
     return;
   }
   const LogDirectories& directories = env_->logs->directories();

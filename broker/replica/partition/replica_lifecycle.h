@@ -62,7 +62,8 @@ class ReplicaLifecycle final : private ReplicaDamage::Owner {
   // True if requests have to wait, because the replica is between roles or has never had one.
   bool awaits_role() const { return current_.is_between_roles() || role_epoch_ == kNoLeaderEpoch; }
 
-  // Opens the log, unless it is open or in use. The replica then takes a role or goes offline.
+  // Opens the log, unless it is open, in use or leaving. The replica then takes a role or goes
+  // offline.
   void Open();
   // Applies the partition's metadata, unless newer metadata is already known.
   void Apply(const PartitionState& metadata);

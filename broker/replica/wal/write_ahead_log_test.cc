@@ -173,6 +173,28 @@ TEST_F(WriteAheadLogTest, ADeletedTopicDoesNotComeBack) {
   EXPECT_FALSE(files().Exists("/data/t11-0"));
 }
 
+TEST_F(WriteAheadLogTest, DeletingATopicFreesTheSpaceThatAReplayLacks) {
+  Start();
+  ASSERT_EQ(ProduceToAll("old"), kTopics);
+  cluster_.Run(std::chrono::seconds(3));
+  ASSERT_EQ(ProduceToAll("new"), kTopics);
+  cluster_.Crash(1, /*power=*/true);
+  files().set_hook([this](Op op, const std::string& path) {
+    const bool is_full = op == Op::kWrite && path.ends_with(".log") &&
+                         files().Exists("/data/t0-0/00000000000000000000.log");
+    return is_full ? absl::ResourceExhaustedError("no space") : absl::OkStatus();
+  });
+  cluster_.Restart(1);
+  for (const TopicPartition& id : ids_) cluster_.Commit({IsrRecord(id.topic_id, 0, {}, -1)});
+  cluster_.Run(std::chrono::seconds(5));
+  ASSERT_TRUE(cluster_.replicas(1).directories().AwaitsReplay("/data"));
+  cluster_.Commit({RemoveTopicRecord(ids_[0].topic_id)});
+  cluster_.Run(std::chrono::seconds(5));
+  ASSERT_FALSE(cluster_.replicas(1).directories().HasFailed("/data"));
+  EXPECT_FALSE(files().Exists("/data/t0-0"));
+  EXPECT_THAT(cluster_.Values(1, ids_.back()), ElementsAre("old", "new"));
+}
+
 TEST_F(WriteAheadLogTest, ACleanShutdownRemovesIt) {
   Start();
   ASSERT_EQ(ProduceToAll("a"), kTopics);
