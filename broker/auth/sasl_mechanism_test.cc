@@ -42,10 +42,12 @@ class SaslMechanismTest : public ::testing::Test {
     explicit Source(SaslMechanismTest* owner) : test(owner) {}
     void Fetch(Done done) override {
       ++test->fetches;
-      test->issuer.Run([key = test->key, done = std::move(done)]() mutable {
-        if (key.empty()) return done(absl::UnavailableError("down"));
-        done(std::make_shared<const OneKey>(key));
-      });
+      test->issuer.RunThen(
+          &test->loop, [key = test->key] { return key; },
+          [done = std::move(done)](const std::string& key) mutable {
+            if (key.empty()) return done(absl::UnavailableError("down"));
+            done(std::make_shared<const OneKey>(key));
+          });
     }
     SaslMechanismTest* test;
   };

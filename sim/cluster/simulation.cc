@@ -683,7 +683,8 @@ RunResult Simulation::Run() {
       RunSlow();
     } else {
       StartFaults();
-      RunUnderFaults(MonoTime(scenario_.duration));
+      // Disturbances can stretch the set-up beyond the end of a short run.
+      RunUnderFaults(std::max(MonoTime(scenario_.duration), world_.now() + Millis(2000)));
       StopClients();
     }
     if (verdict_.ok() && HealAndWait()) ReadEverything();
