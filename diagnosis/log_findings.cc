@@ -42,6 +42,10 @@ WhyFinding QuarantineFinding(int32_t broker, const std::string& directory,
 WhyFindings LogFindings(int32_t broker, const pb::Disks& disks, const std::string& subject) {
   WhyFindings findings;
   for (const pb::Disks::UnreadableLog& log : disks.unreadable()) {
+    if (log.topic().empty() && subject.empty()) {
+      findings.push_back({Problem::kDirectoryFailed, {.brokers = {broker}}});
+      continue;
+    }
     const std::string name = absl::StrFormat("%s/%d", log.topic(), log.partition());
     if (!subject.empty() && subject != log.topic() && subject != name) continue;
     findings.push_back({Problem::kLogUnreadable,

@@ -426,7 +426,12 @@ void Node::StartTelling(BrokerEnv* env) {
       OwnAnswers::Env{
           seams_.data_loop, seams_.pool, seams_.files, seams_.disk_space, seams_.clock,
           seams_.certificates, config_.nodes_are_protected(), seams_.flow,
-          [this] { return DescribeUnreadableLogs(broker_->replicas(), config_.node_id); },
+          [this] {
+            pb::Disks disks = DescribeUnreadableLogs(broker_->replicas(), config_.node_id);
+            for (const std::string& path : identity_.unreadable)
+              disks.add_unreadable()->set_path(path);
+            return disks;
+          },
           seams_.reload_keys, [this] { return DescribeKeySets(config_, key_sets_); },
           KeytabCheckOf(config_), [this] { return broker_->images().image(); }, seams_.file_cache,
           [this](const std::string& path) {

@@ -43,7 +43,8 @@ struct NodeIdentity {
   Uuid metadata_replica = {};
   // By directory: what each remembers of the metadata; those without a note have an empty one.
   std::map<std::string, DirectoryNote> notes = {};
-  std::set<std::string> hanging = {};  // log directories that the start must not write to
+  std::set<std::string> hanging = {};        // log directories that the start must not write to
+  std::vector<std::string> unreadable = {};  // log directories that the start has left out
 };
 
 // ERRORS: kNotFound if the directory is not formatted; kDataLoss if the file is damaged, with what

@@ -506,11 +506,13 @@ absl::Status RunServer(ServerConfig config, std::string_view version) {
   const ThreadCounts threads = ThreadCountsFor(config, QuotaCores(files, AffinityCores()));
   Q_RETURN_IF_ERROR(RaiseFileLimit(threads, &config));
   const ProcessLimits limits = MakeProcessLimits(config);
-  Q_ASSIGN_OR_RETURN(const int unreadable, DropUnreadableDirectories(limits, &config));
+  Q_ASSIGN_OR_RETURN(const std::vector<std::string> unreadable,
+                     DropUnreadableDirectories(limits, &config));
   std::optional<StartWatchdog> starting(std::in_place, &syncs, limits.disk_stall,
                                         limits.exits_on_stall ? &GiveUpStart : &WaitInStart);
   PosixRandom random;
   Q_ASSIGN_OR_RETURN(OpenedDirectories opened, OpenDirectories(files, &config, random));
+  opened.identity.unreadable = unreadable;
   opened.identity.hanging =
       FindHangingDirectories(std::min(limits.disk_stall, kStartProbeTimeout), config);
   const NodeIdentity& identity = opened.identity;
@@ -541,7 +543,7 @@ absl::Status RunServer(ServerConfig config, std::string_view version) {
                    &clock, CacheOptionsOf(config, files));
   const ConsoleOptions console{config.node_id, config.is_broker,
                                MakeControllerConfig(config, identity).static_broker,
-                               std::string(version), unreadable};
+                               std::string(version), static_cast<int>(unreadable.size())};
   Server server(config, threads, *certificates, served, syncs, identity, console, stop,
                 switches.get());
   Q_RETURN_IF_ERROR(server.Start(config));

@@ -86,8 +86,8 @@ constexpr RemedyPhrase kRemedyPhrases[] = {
      "the log of broker {ids} names the directory: repair its disk, or remove it from log.dirs; "
      "then restart that broker, unless the disk has only hung or is only full"},
     {Remedy::kRestoreDirectory,
-     "name the directory that holds it in log.dirs of {ids:#broker} again, and restart that "
-     "broker"},
+     "repair or mount the disk that holds it, make sure that log.dirs of {ids:#broker} names its "
+     "directory, and restart that broker"},
     {Remedy::kAwaitLogs, "wait until the logs are open"},
     {Remedy::kUseFormerDisk,
      "restart {ids:#broker} with the disk that it had before, including its write-ahead log "

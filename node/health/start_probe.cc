@@ -79,10 +79,12 @@ std::map<std::string, absl::Status> FailuresOf(const std::vector<std::string>& d
 
 }  // namespace
 
-absl::StatusOr<int> DropUnreadableDirectories(const ProcessLimits& limits, ServerConfig* config) {
-  if (!config->is_broker || config->log_dirs.size() < 2) return 0;
+absl::StatusOr<std::vector<std::string>> DropUnreadableDirectories(const ProcessLimits& limits,
+                                                                   ServerConfig* config) {
+  std::vector<std::string> dropped;
+  if (!config->is_broker || config->log_dirs.size() < 2) return dropped;
   const auto unreadable = FailuresOf(config->log_dirs, &ProbeReads, limits.disk_stall);
-  if (unreadable.empty()) return 0;
+  if (unreadable.empty()) return dropped;
   std::vector<std::string> left = config->log_dirs;
   std::erase_if(left, [&](const std::string& one) { return unreadable.contains(one); });
   std::string metadata = config->metadata_dir_is_set() ? config->metadata_log_dir : "";
@@ -104,10 +106,11 @@ absl::StatusOr<int> DropUnreadableDirectories(const ProcessLimits& limits, Serve
   for (const auto& [directory, why] : unreadable) {
     LOG(ERROR) << why.message() << ", so log directory " << directory
                << " counts as absent until the next start";
+    dropped.push_back(directory);
   }
   config->log_dirs = std::move(left);
   config->metadata_log_dir = metadata;
-  return static_cast<int>(unreadable.size());
+  return dropped;
 }
 
 std::set<std::string> FindHangingDirectories(Micros timeout, const ServerConfig& config) {

@@ -9,6 +9,7 @@
 
 #include <set>
 #include <string>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "base/clock.h"
@@ -18,10 +19,11 @@
 namespace quorate {
 
 // Removes the log directories from `config` that cannot even be read within `limits.disk_stall`, or
-// are on a file system that has become read-only. They count as absent. Returns their number.
+// are on a file system that has become read-only. They count as absent. Returns them.
 // BLOCKS: if the metadata may be in one that hangs, or no other one is left, until that responds.
 // ERRORS: that of such a directory if it has failed, or if `limits.exits_on_stall`.
-absl::StatusOr<int> DropUnreadableDirectories(const ProcessLimits& limits, ServerConfig* config);
+absl::StatusOr<std::vector<std::string>> DropUnreadableDirectories(const ProcessLimits& limits,
+                                                                   ServerConfig* config);
 
 // The log directories in which a write and an fsync fail or take longer than `timeout`; none if all
 // do. That with the metadata is not probed. REQUIRES: they are locked. BLOCKS.

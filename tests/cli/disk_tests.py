@@ -67,7 +67,7 @@ def test_a_mistyped_directory(fixture):
     formatted(node, f"log.dirs={a},{typo}").start()
     _, out, _ = quorate("why", "--bootstrap-server", node.address)
     check("broker 1 is without the log directory that holds it" in out, out)
-    check("in log.dirs of broker 1 again" in out, out)
+    check("log.dirs of broker 1 names its directory" in out, out)
     node.stop()
     formatted(node, f"log.dirs={a},{b}").start()
     check(has_all(node), "records are missing")

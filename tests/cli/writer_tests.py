@@ -196,6 +196,8 @@ def test_a_node_starts_without_a_disk_that_returns_errors(fixture, state):
     node.wait_ready()
     produce_lines(node, "well", ["second"])
     check("Input/output error" in node.log() and "quorate format" not in node.log(), node.log())
+    why = quorate("why", "--bootstrap-server", node.address)[1]
+    check("A log directory of broker 1 has failed" in why, why)
     check(node.stop() == 0, node.log_tail())
     switch.unlink()
     check(consume_lines(node.start(), "ill") == ["first"], "the records differ")
