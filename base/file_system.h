@@ -114,8 +114,8 @@ class FileSystem {
   // Makes creations, removals and renames in `path` durable. ERRORS: kResourceExhausted (no file
   // descriptor: nothing was tried), kDataLoss (never retry).
   virtual absl::Status SyncDirectory(const std::string& path) = 0;
-  // Makes the subdirectories `names` of `path` durable, with all their files. A real file system
-  // does that in one call for the whole disk, which old kernels let succeed despite write errors.
+  // Writes the subdirectories `names` of `path` back, so that syncs of their files are cheap. It
+  // may hide write errors, so it makes nothing durable.
   // BLOCKS. ERRORS: as SyncDirectory.
   virtual absl::Status SyncAll(const std::string& path, std::span<const std::string> names);
   // Takes an exclusive lock on `path` (made if missing), for this process.
