@@ -8,6 +8,7 @@
 
 #include "broker/replica/testing/replica_cluster.h"
 #include "metadata/kinds.h"
+#include "proto/quorate/metadata.pb.h"
 #include "storage/records/record_batch_builder.h"
 
 namespace quorate::testing {
@@ -121,6 +122,38 @@ TEST_F(HungDiskTest, ADirectoryDoesNotReturnIfTheSyncThatHungFails) {
   broker.files.set_hook(nullptr);
   Recover("/a");
   EXPECT_EQ(replicas().directories().failed_count(), 1U);
+}
+
+TEST_F(HungDiskTest, ATopicThatIsCreatedAgainOnAnotherDiskDoesNotWaitForAStalledOne) {
+  for (const bool is_flushing : {false, true}) {
+    SCOPED_TRACE(is_flushing);
+    const std::string name = is_flushing ? "busy" : "idle";
+    const TopicPartition old = Fill(name);
+    ASSERT_EQ(replicas().DirectoryOf(old), "/a");
+    broker.pool->hold = true;
+    if (is_flushing) cluster.Produce(1, old, "last");
+    cluster.Run();
+    cluster.Commit({RemoveTopicRecord(old.topic_id)});
+    cluster.Run();
+    stuck = std::exchange(broker.pool->held, {});
+    broker.pool->hold = false;
+    pb::MetadataRecord placed;
+    const TopicPartition id{TestUuid(is_flushing ? 71 : 70), PartitionIndex(0)};
+    ASSERT_TRUE(placed.ParseFromString(PartitionRecord(id.topic_id, 0, {1})));
+    placed.mutable_partition()->add_directories(broker.disks.at("/b").ToBytes());
+    cluster.Commit({TopicRecord(name, id.topic_id), placed.SerializeAsString()});
+    cluster.Run(seconds(1));
+    EXPECT_TRUE(replicas().Find(id)->Is<replica::Opening>());
+    replicas().directories().SetStalled({broker.disks.at("/a")});
+    cluster.Run(seconds(1));
+    EXPECT_TRUE(replicas().Find(id)->Is<replica::Leading>());
+    replicas().directories().SetStalled({});
+    broker.pool->held = std::move(stuck);
+    broker.pool->Release();
+    cluster.Run(seconds(1));
+    EXPECT_EQ(replicas().directories().failed_count(), 0U);
+    EXPECT_EQ(LogsIn("/a"), 0) << "the deleted log is not quarantined";
+  }
 }
 
 TEST_F(HungDiskTest, CompactionContinuesOnTheOtherDisks) {

@@ -98,10 +98,32 @@ void ReplicaDirectories::OnReturned(const std::string& directory) {
 }
 
 void ReplicaDirectories::SetStalled(std::vector<Uuid> ids) {
-  if (ids == env_->logs->directories().stalled()) return;
+  const bool has_changed = ids != env_->logs->directories().stalled();
   env_->logs->directories().SetStalled(std::move(ids));
+  GiveUpBlockingDirectories();
+  if (!has_changed) return;
   // A high watermark may be waiting for a replica that can no longer join.
   for (const auto& [id, partition] : replicas_.all()) partition->leader().AdvanceHighWatermark();
+}
+
+void ReplicaDirectories::GiveUpBlockingDirectories() {
+  const LogDirectories& directories = env_->logs->directories();
+  if (directories.stalled().empty()) return;
+  for (const auto& [id, partition] : replicas_.all()) {
+    if (!partition->Is<replica::Opening>()) continue;
+    LogDirectory* old = env_->logs->DirectoryOf(partition->log_name());
+    if (old == nullptr)
+      old = env_->logs->remover().DirectoryLeft(partition->log_name().DirectoryName());
+    const LogDirectory* const wanted =
+        directories.ById(partition->metadata().DirectoryOf(env_->broker));
+    if (old == nullptr || old->has_failed() || !directories.IsStalled(old->path()) ||
+        wanted == nullptr || directories.IsStalled(wanted->path()))
+      continue;
+    OnHangs(old->path(),
+            absl::UnavailableError("it is stalled, and " + partition->log_name().DirectoryName() +
+                                   " waits for it to give up that name"));
+    return OnResponds(old->path());  // It returns once its jobs have ended.
+  }
 }
 
 void ReplicaDirectories::Describe(const std::optional<std::set<TopicPartition>>& wanted,

@@ -67,6 +67,9 @@ class ReplicaDirectories {
   // Fills in the space of the directories from `index` on, and then calls `done`.
   void DescribeSpace(std::vector<DirectoryOutline> outlines, size_t index,
                      ReplicaApi::DirectoriesDone done);
+  // Gives up a stalled directory early if a new replica on another disk waits for an old log to
+  // leave it, since nothing else would fail that replica over.
+  void GiveUpBlockingDirectories();
   void OnReturned(const std::string& directory);
   // True if partitions wait for the right disk in place of this directory.
   bool IsOutdated(const std::string& directory);

@@ -64,6 +64,8 @@ struct CopyDeparture {
     if (!status.ok()) return;
     const std::string from = name.DirectoryName();
     // Its topic was deleted, and the name used again, while this directory had failed.
+    is_purged = DeletedTopicIn(files, parent + "/" + from, *purged).has_value();
+    if (is_purged) stray += kDeleteSuffix;
     kept = DeletedTopicIn(files, parent + "/" + from, *deleted);
     const LogPositions own = stored.For(kept.value_or(name.topic_id));
     const KeptPositions positions{own.high_watermark, own.log_start, /*was_deleted=*/true, disk};
@@ -77,8 +79,10 @@ struct CopyDeparture {
   StoredPositions stored;
   Uuid disk;
   std::shared_ptr<const std::set<Uuid>> deleted;
+  std::shared_ptr<const std::set<Uuid>> purged;
   absl::Status status;
   std::optional<Uuid> kept = std::nullopt;
+  bool is_purged = false;
 };
 
 void SetCopiesAside(LogPlaces& places, RestorableLogs& restorable, const LogName& name,
@@ -91,9 +95,9 @@ void SetCopiesAside(LogPlaces& places, RestorableLogs& restorable, const LogName
   copy->offsets().Forget(name);
   copy->WriteCheckpoints([&places, &restorable, name, copy, stored, copies = std::move(copies),
                           then = std::move(then)](const absl::Status& written) mutable {
-    CopyDeparture departure{name,   copy->path(), places.StrayName(name.DirectoryName()),
-                            stored, copy->id(),   restorable.deleted_topics(),
-                            written};
+    CopyDeparture departure{name,          copy->path(), places.StrayName(name.DirectoryName()),
+                            stored,        copy->id(),   restorable.deleted_topics(),
+                            places.purged, written};
     copy->Submit(
         DiskJob::kFiles,
         [files = places.env.file_system, departure = std::move(departure)]() mutable {
@@ -106,6 +110,8 @@ void SetCopiesAside(LogPlaces& places, RestorableLogs& restorable, const LogName
             OnCopySetAside(places, name, copy, "", left.status());
           } else if (left->status.ok() && left->kept) {
             restorable.Add({*left->kept, name.partition}, copy);
+          } else if (left->status.ok() && left->is_purged) {
+            copy->RemoveTree(left->stray);
           } else {
             OnCopySetAside(places, name, copy, left->stray, left->status);
           }

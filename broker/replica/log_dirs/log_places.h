@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <set>
 #include <string>
 #include <utility>
@@ -45,6 +46,8 @@ struct LogPlaces {
   NameQueues names;
   int64_t strays = 0;                            // found at the start, or quarantined since
   std::set<std::string> quarantined_names = {};  // of the whole logs among them
+  // The permanently deleted topics, whose logs are removed instead of quarantined.
+  std::shared_ptr<const std::set<Uuid>> purged = std::make_shared<const std::set<Uuid>>();
   bool closed = false;
   Guard guard;
 };

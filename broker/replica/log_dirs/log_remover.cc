@@ -199,12 +199,24 @@ void LogRemover::Start(const LogName& name, Leaving leaving, LogDirectory::Done 
   places_.catalogue.Unplace(name.DirectoryName());
   if (directory == nullptr) return then(absl::OkStatus());
   if (directory->has_failed()) return LeaveBehind(name, leaving.fate, std::move(then));
+  leaving_[name.DirectoryName()] = directory;
+  then = [this, name, then = std::move(then)](const absl::Status& left) mutable {
+    leaving_.erase(name.DirectoryName());
+    then(left);
+  };
   const KeptPositions positions{leaving.high_watermark, Offset(0), /*was_deleted=*/true,
                                 directory->id()};
   const Fate fate = leaving.fate;
   const std::string moved_to = NameAfterLeaving(name, fate);
-  Job job{places_.env.file_system,      name,    directory->path(),     moved_to, fate, positions,
-          restorable_.deleted_topics(), purged_, std::move(leaving.log)};
+  Job job{places_.env.file_system,
+          name,
+          directory->path(),
+          moved_to,
+          fate,
+          positions,
+          restorable_.deleted_topics(),
+          places_.purged,
+          std::move(leaving.log)};
   job.stored = directory->offsets().Find(name.Key());
   job.wal = directory->wal().writer();
   auto on_moved = [this, name, directory, moved_to, fate,

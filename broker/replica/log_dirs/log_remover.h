@@ -40,10 +40,16 @@ class LogRemover {
   // known one.
   void Keep(const LogName& name, std::unique_ptr<Log> log, Offset high_watermark);
 
+  // The directory that a log of this name is leaving now; null if there is none.
+  LogDirectory* DirectoryLeft(const std::string& name) const {
+    const auto found = leaving_.find(name);
+    return found == leaving_.end() ? nullptr : found->second;
+  }
+
   SeenDeletions& deletions() { return deletions_; }
   // From now on, logs of those that are permanent in `image` are removed instead of set aside.
   void PurgeDeletedTopics(const MetadataImage& image) {
-    purged_ = std::make_shared<const std::set<Uuid>>(deletions_.Permanent(image));
+    places_.purged = std::make_shared<const std::set<Uuid>>(deletions_.Permanent(image));
   }
 
   // Returns the id of the topic if its replicas have all committed records of a log whose last
@@ -102,7 +108,7 @@ class LogRemover {
   LogPlaces& places_;
   RestorableLogs& restorable_;
   SeenDeletions deletions_;
-  std::shared_ptr<const std::set<Uuid>> purged_ = std::make_shared<const std::set<Uuid>>();
+  std::map<std::string, LogDirectory*> leaving_;  // by name, while the pool works on the log
   std::map<TopicPartition, std::vector<Task>> awaiting_keep_;
 };
 
