@@ -130,6 +130,8 @@ TEST_F(HungDiskTest, ATopicThatIsCreatedAgainOnAnotherDiskDoesNotWaitForAStalled
     const std::string name = is_flushing ? "busy" : "idle";
     const TopicPartition old = Fill(name);
     ASSERT_EQ(replicas().DirectoryOf(old), "/a");
+    const auto wal = replicas().Find(old)->handle().directory()->wal().writer();
+    wal->StreamFor(name + "-0", /*generation=*/0);  // as its first entry does
     broker.pool->hold = true;
     if (is_flushing) cluster.Produce(1, old, "last");
     cluster.Run();
@@ -153,6 +155,7 @@ TEST_F(HungDiskTest, ATopicThatIsCreatedAgainOnAnotherDiskDoesNotWaitForAStalled
     cluster.Run(seconds(1));
     EXPECT_EQ(replicas().directories().failed_count(), 0U);
     EXPECT_EQ(LogsIn("/a"), 0) << "the deleted log is not quarantined";
+    EXPECT_FALSE(wal->HasEntries(name + "-0")) << "they would keep the WAL from being released";
   }
 }
 

@@ -66,6 +66,9 @@ struct CopyDeparture {
     // Its topic was deleted, and the name used again, while this directory had failed.
     is_purged = DeletedTopicIn(files, parent + "/" + from, *purged).has_value();
     if (is_purged) stray += kDeleteSuffix;
+    // This process may have written to it before its directory hung.
+    status = wal->Void(from, /*needs_sync=*/!is_purged);
+    if (!status.ok()) return;
     kept = DeletedTopicIn(files, parent + "/" + from, *deleted);
     const LogPositions own = stored.For(kept.value_or(name.topic_id));
     const KeptPositions positions{own.high_watermark, own.log_start, /*was_deleted=*/true, disk};
@@ -80,6 +83,7 @@ struct CopyDeparture {
   Uuid disk;
   std::shared_ptr<const std::set<Uuid>> deleted;
   std::shared_ptr<const std::set<Uuid>> purged;
+  std::shared_ptr<WalWriter> wal;
   absl::Status status;
   std::optional<Uuid> kept = std::nullopt;
   bool is_purged = false;
@@ -95,9 +99,10 @@ void SetCopiesAside(LogPlaces& places, RestorableLogs& restorable, const LogName
   copy->offsets().Forget(name);
   copy->WriteCheckpoints([&places, &restorable, name, copy, stored, copies = std::move(copies),
                           then = std::move(then)](const absl::Status& written) mutable {
-    CopyDeparture departure{name,          copy->path(), places.StrayName(name.DirectoryName()),
-                            stored,        copy->id(),   restorable.deleted_topics(),
-                            places.purged, written};
+    CopyDeparture departure{
+        name,          copy->path(),         places.StrayName(name.DirectoryName()),
+        stored,        copy->id(),           restorable.deleted_topics(),
+        places.purged, copy->wal().writer(), written};
     copy->Submit(
         DiskJob::kFiles,
         [files = places.env.file_system, departure = std::move(departure)]() mutable {

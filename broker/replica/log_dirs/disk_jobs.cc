@@ -29,12 +29,13 @@ BlockingPool* DiskJobs::PoolFor(DiskJob kind) {
 void DiskJobs::Start(const std::shared_ptr<Job>& job, DiskJobs* other) {
   if ((hangs_ || (other != nullptr && other->hangs_)) && MaybeAbandon(job)) return;
   const auto own = jobs_.insert(jobs_.end(), job);
-  const auto theirs = other == nullptr ? own : other->jobs_.insert(other->jobs_.end(), job);
+  job->source = other;
+  if (other != nullptr) other->jobs_.push_back(job);
   PoolFor(job->kind)->RunThen(
       loop_, [job = job.get()] { return job->is_abandoned ? Hangs() : job->Run(); },
-      guard_.Wrap([this, job, other, own, theirs](const absl::Status& status) {
+      guard_.Wrap([this, job, own](const absl::Status& status) {
         jobs_.erase(own);
-        if (other != nullptr) other->jobs_.erase(theirs);
+        LeaveSource(job);
         if (!job->is_abandoned) return job->Complete();
         if (job->kind == DiskJob::kFiles && IsDiskError(status) &&
             (absl::IsDataLoss(status) || absl::IsUnavailable(status)))
@@ -44,7 +45,15 @@ void DiskJobs::Start(const std::shared_ptr<Job>& job, DiskJobs* other) {
 
 void DiskJobs::Hang() {
   hangs_ = true;
-  for (const std::shared_ptr<Job>& job : jobs_) MaybeAbandon(job);
+  for (const std::shared_ptr<Job>& job : jobs_) {
+    MaybeAbandon(job);
+    // Otherwise its source could not return from a hang of its own.
+    if (job->source != this) LeaveSource(job);
+  }
+}
+
+void DiskJobs::LeaveSource(const std::shared_ptr<Job>& job) {
+  if (job->source != nullptr) std::exchange(job->source, nullptr)->jobs_.remove(job);
 }
 
 bool DiskJobs::MaybeAbandon(const std::shared_ptr<Job>& job) {

@@ -58,7 +58,8 @@ class DiskJobs {
 
   // Runs `work()` on a pool, and then `done(result)` on the loop, but never within the call and not
   // once this object is gone. A result that is no status arrives as an absl::StatusOr. Both
-  // functions are destroyed on the loop. The job also counts for `other`, if it uses that disk too.
+  // functions are destroyed on the loop. It also counts for `other`, if it reads that disk,
+  // until its own disk hangs.
   // ERRORS to `done`: Hangs(). The work may then still be running, or is
   // skipped.
   template <typename Work, typename Done>
@@ -86,6 +87,7 @@ class DiskJobs {
 
     const DiskJob kind;
     std::atomic<bool> is_abandoned = false;
+    DiskJobs* source = nullptr;  // the other disk, for as long as the job counts there
   };
   // A job with its functions.
   template <typename Work, typename Done>
@@ -117,6 +119,7 @@ class DiskJobs {
   void Start(const std::shared_ptr<Job>& job, DiskJobs* other);
   // Returns false if the job's kind has to wait for the disk.
   bool MaybeAbandon(const std::shared_ptr<Job>& job);
+  static void LeaveSource(const std::shared_ptr<Job>& job);
   BlockingPool* PoolFor(DiskJob kind);
 
   EventLoop* const loop_;

@@ -87,6 +87,15 @@ TEST_F(DiskJobsTest, AJobOnTwoDisksCountsForBothAndEndsIfEitherHangs) {
   EXPECT_TRUE(other.empty());
 }
 
+TEST_F(DiskJobsTest, ATargetThatHangsDoesNotKeepTheSourceBusy) {
+  Submit(DiskJob::kCommon, &other);
+  disk.Hang();
+  EXPECT_TRUE(other.empty());
+  EXPECT_FALSE(disk.empty());
+  Release();
+  EXPECT_TRUE(disk.empty());
+}
+
 TEST_F(DiskJobsTest, AnErrorAfterTheHangIsStillReported) {
   const auto hang_and_fail = [this] {
     disk.Hang();
