@@ -7,7 +7,6 @@
 #include <tuple>
 #include <utility>
 
-#include "base/event_loop.h"
 #include "metadata/features.h"
 #include "metadata/kinds.h"
 #include "metadata/partition_recovery.h"

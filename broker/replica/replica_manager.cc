@@ -60,14 +60,13 @@ ReplicaManager::ReplicaManager(const ReplicaManagerEnv& env, ReplicaManagerOptio
     : options_(std::move(options)),
       shared_(PartitionEnvFor(env)),
       throttles_(env.loop),
-      logs_(LogDirsEnv{env.loop, env.pool, env.file_system, env.random,
+      logs_(LogDirsEnv{env,
                        [this](const std::string& directory, const absl::Status& why) {
                          directories_.OnFailed(directory, why);
                        },
                        [this](const TopicPartition& id) { return assigned_.IsAssigned(id); },
-                       env.nearly_full, env.on_space_needed, env.notes,
                        [this] { return assigned_.image().index(); }, options_.log_directory_ids,
-                       env.read_pool, env.writers, options_.request_memory_bytes},
+                       options_.request_memory_bytes},
             options_.log_directories, options_.checkpoint_interval),
       purgatory_(env.loop,
                  [this](const TopicPartition& id, FetchPartitionResult* error) -> Partition* {

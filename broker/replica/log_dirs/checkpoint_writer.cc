@@ -2,7 +2,6 @@
 
 #include <map>
 
-#include "base/event_loop.h"
 #include "base/fault_point.h"
 
 namespace quorate {

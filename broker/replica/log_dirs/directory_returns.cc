@@ -1,7 +1,5 @@
 #include "broker/replica/log_dirs/directory_returns.h"
 
-#include <algorithm>
-
 #include "base/check.h"
 #include "base/event_loop.h"
 #include "base/status_macros.h"

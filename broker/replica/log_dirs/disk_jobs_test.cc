@@ -24,12 +24,7 @@ struct DiskJobsTest : ::testing::Test {
     pool.Release();
     loop.Run();
   }
-  LogDirsEnv Env() {
-    LogDirsEnv env;
-    env.loop = &loop;
-    env.pool = &pool;
-    return env;
-  }
+  LogDirsEnv Env() { return LogDirsEnv{{&loop, &pool}}; }
 
   using Codes = std::vector<absl::StatusCode>;
   TestLoop loop;

@@ -36,11 +36,7 @@ class KeepTest : public ::testing::Test {
   void Begin() {
     manager_.reset();
     loop_.RunPosted();
-    LogDirsEnv env;
-    env.loop = &loop_;
-    env.pool = &pool_;
-    env.file_system = &files_;
-    env.random = &random_;
+    LogDirsEnv env{{&loop_, &pool_, &files_, &random_}};
     env.is_assigned = [this](const TopicPartition& id) { return existing_.contains(id.topic_id); };
     env.on_space_needed = [this] { ++asked_for_space_; };
     manager_ = std::make_unique<LogManager>(env, std::vector<std::string>{"/d"}, Millis(5000));

@@ -26,11 +26,7 @@ class LogCopiesTest : public ::testing::Test {
   void Begin(const std::string& names) {
     manager_.reset();
     loop_.RunPosted();
-    LogDirsEnv env;
-    env.loop = &loop_;
-    env.pool = &pool_;
-    env.file_system = &files_;
-    env.random = &random_;
+    LogDirsEnv env{{&loop_, &pool_, &files_, &random_}};
     std::vector<std::string> directories;
     for (const char name : names) {
       directories.push_back(std::string("/") + name);

@@ -24,30 +24,32 @@ namespace quorate {
 
 class EventLoop;
 
-// The environment of LogManager and its parts.
-struct LogDirsEnv {
+// What the broker provides for the work on its disks.
+struct DiskEnv {
   EventLoop* loop = nullptr;
   BlockingPool* pool = nullptr;
   FileSystem* file_system = nullptr;
   Random* random = nullptr;
-  // Called once for each directory that failed, as a task of its own.
-  std::function<void(const std::string& directory, const absl::Status& why)> on_failed;
-  // Whether the metadata gives this broker a replica of the partition.
-  std::function<bool(const TopicPartition& partition)> is_assigned;
-  // Whether the disk under a log directory has little space left; BLOCKS. May be empty.
-  std::function<bool(const std::string& directory)> nearly_full;
-  // Called when there is little space, and logs of deleted topics use some. May be empty.
-  std::function<void()> on_space_needed;
-  // Notes of the log directories; null: there are none.
-  DirectoryNotes* notes = nullptr;
-  // Returns the index of the metadata that the open logs follow. Not empty if there are notes.
-  std::function<LogIndex()> metadata;
-  // The ids of the directories, in their order; empty: they have none.
-  std::vector<Uuid> directory_ids;
-  // Loads records that are not in memory; null: `pool` does.
+  // Loads records that are not in memory, so that no flush waits for a reader; null: `pool` does.
   BlockingPool* read_pool = nullptr;
-  // By directory. The loop writes to one that has none.
-  std::map<std::string, DiskWriter*> writers = {};
+  std::map<std::string, DiskWriter*> writers = {};  // by directory; without one, the loop writes
+  DirectoryNotes* notes = nullptr;                  // null: there are none
+  // Whether the disk under a log directory has little space left; BLOCKS. May be empty.
+  std::function<bool(const std::string& directory)> nearly_full = {};
+  // Called when there is little space, and logs of deleted topics use some. May be empty.
+  std::function<void()> on_space_needed = {};
+};
+
+// The environment of LogManager and its parts.
+struct LogDirsEnv : DiskEnv {
+  // Called once for each directory that failed, as a task of its own.
+  std::function<void(const std::string& directory, const absl::Status& why)> on_failed = {};
+  // Whether the metadata gives this broker a replica of the partition.
+  std::function<bool(const TopicPartition& partition)> is_assigned = {};
+  // Returns the index of the metadata that the open logs follow. Not empty if there are notes.
+  std::function<LogIndex()> metadata = {};
+  // The ids of the directories, in their order; empty: they have none.
+  std::vector<Uuid> directory_ids = {};
   // queued.max.request.bytes, of which the directories may hold a part each.
   int64_t request_memory_bytes = INT64_MAX;
 };

@@ -27,11 +27,7 @@ class LogManagerTest : public ::testing::Test {
   BrokerEpoch Begin() {
     manager_.reset();
     loop_.RunPosted();
-    LogDirsEnv env;
-    env.loop = &loop_;
-    env.pool = &pool_;
-    env.file_system = &files_;
-    env.random = &random_;
+    LogDirsEnv env{{&loop_, &pool_, &files_, &random_}};
     manager_ = std::make_unique<LogManager>(env, std::vector<std::string>{"/d"}, Millis(5000));
     const auto epoch = manager_->Start();
     EXPECT_TRUE(epoch.ok()) << epoch.status();
@@ -289,11 +285,7 @@ TEST_F(LogManagerTest, APartitionWithTheMetadataLogsNameNeverTouchesItsDirectory
 TEST_F(LogManagerTest, ManyOpeningsLeaveThreadsToOthers) {
   TestPool pool(&loop_);
   pool.hold = true;
-  LogDirsEnv env;
-  env.loop = &loop_;
-  env.pool = &pool;
-  env.file_system = &files_;
-  env.random = &random_;
+  LogDirsEnv env{{&loop_, &pool, &files_, &random_}};
   LogManager manager(env, {"/d"}, Millis(5000));
   ASSERT_TRUE(manager.Start().ok());
   std::vector<int> opened;

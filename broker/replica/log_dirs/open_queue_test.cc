@@ -36,9 +36,7 @@ class OpenQueueTest : public ::testing::Test {
   TestLoop loop_;
   TestPool pool_{&loop_};
   std::unique_ptr<DiskJobs> disk_ = [this] {
-    LogDirsEnv env;
-    env.loop = &loop_;
-    env.pool = &pool_;
+    LogDirsEnv env{{&loop_, &pool_}};
     return std::make_unique<DiskJobs>(env, 1, nullptr);
   }();
   OpenQueue queue_{disk_.get()};

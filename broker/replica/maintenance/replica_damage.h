@@ -10,10 +10,8 @@
 // Thread-compatible: owned by a Partition, which sets the log aside in the end.
 #pragma once
 
-#include <memory>
 #include <optional>
 #include <span>
-#include <utility>
 
 #include "absl/status/status.h"
 #include "base/clock.h"

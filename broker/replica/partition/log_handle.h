@@ -32,7 +32,6 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/check.h"
-#include "base/clock.h"
 #include "base/disk_work.h"
 #include "base/guard.h"
 #include "base/ids.h"

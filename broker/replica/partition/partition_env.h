@@ -8,30 +8,25 @@
 
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <optional>
 #include <string>
 #include <utility>
 
 #include "base/blocking_pool.h"
 #include "base/clock.h"
-#include "base/disk_writer.h"
-#include "base/file_system.h"
 #include "base/ids.h"
 #include "base/network.h"
-#include "base/random.h"
 #include "broker/readings/traffic.h"
 #include "broker/replica/backup_barriers.h"
 #include "broker/replica/fetch/redirects.h"
 #include "broker/replica/leader/isr_updater.h"
 #include "broker/replica/leader/leader_state.h"
+#include "broker/replica/log_dirs/log_dirs_env.h"
 #include "broker/replica/partition/role_lines.h"
 #include "broker/replica/partition_table.h"
 
 namespace quorate {
 
-class DirectoryNotes;
-class EventLoop;
 class FetchPurgatory;
 class LeaderFetchers;
 class LogManager;
@@ -42,30 +37,18 @@ class TimeChecker;
 struct Throttles;
 
 // The environment of ReplicaManager. All pointers outlive it.
-struct ReplicaManagerEnv {
-  EventLoop* loop = nullptr;
-  BlockingPool* pool = nullptr;
-  // Loads records that are not in memory, so that no flush waits for a reader; null: `pool` does.
-  BlockingPool* read_pool = nullptr;
+struct ReplicaManagerEnv : DiskEnv {
   // Validates large and compressed batches; null: the loop does, and `pool` the slowest ones.
   BlockingPool* validation_pool = nullptr;
-  std::map<std::string, DiskWriter*> writers;  // see LogDirsEnv
-  FileSystem* file_system = nullptr;
-  DirectoryNotes* notes = nullptr;  // of the log directories; null: there are none
   Network* network = nullptr;
-  Random* random = nullptr;
   IsrUpdater* isr_updater = nullptr;
   // A log directory failed (fsync error, EIO): its partitions answer KAFKA_STORAGE_ERROR from now
   // on. The broker decides what follows.
   std::function<void(const std::string& directory, const absl::Status& why)> on_directory_failed;
   // One that has only hung is in use again. May be empty.
   std::function<void(const std::string& directory)> on_directory_returned;
-  // Whether the disk under a log directory has little space left; BLOCKS. May be empty.
-  std::function<bool(const std::string& directory)> nearly_full;
-  // The total and the usable bytes of that disk, or -1; BLOCKS. May be empty.
+  // The total and the usable bytes of the disk under a log directory, or -1; BLOCKS. May be empty.
   std::function<std::pair<int64_t, int64_t>(const std::string& directory)> disk_bytes;
-  // Called when the space of deleted topics is needed. May be empty.
-  std::function<void()> on_space_needed;
   // Called when an operation waits until all nodes have this metadata level (metadata/kinds.h). May
   // be empty.
   std::function<void(int32_t level)> on_level_needed;

@@ -1,7 +1,6 @@
 // The parts of a Partition, each alone.
 #include <gtest/gtest.h>
 
-#include <memory>
 #include <optional>
 #include <string>
 #include <utility>

@@ -123,11 +123,7 @@ struct ReplicaLifecycleTest : ::testing::Test {
     return was_open;
   }
   LogDirsEnv LogEnv() {
-    LogDirsEnv result;
-    result.loop = &loop;
-    result.pool = &pool;
-    result.file_system = &files;
-    result.random = &random;
+    LogDirsEnv result{{&loop, &pool, &files, &random}};
     result.on_failed = [](const std::string&, const absl::Status&) {};
     result.is_assigned = [](const TopicPartition&) { return true; };
     result.directory_ids = {disk_a, disk_b};

@@ -11,8 +11,6 @@
 // Thread-compatible: owned by a Partition.
 #pragma once
 
-#include <memory>
-
 #include "base/guard.h"
 #include "base/ids.h"
 #include "base/uuid.h"

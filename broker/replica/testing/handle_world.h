@@ -4,8 +4,6 @@
 // pool that can be held up, a disk in memory, and a LogHandle whose log is open and empty.
 #pragma once
 
-#include <string>
-#include <utility>
 #include <vector>
 
 #include "base/check.h"
@@ -66,14 +64,7 @@ class HandleWorld : public LogHandle::Owner {
   LogHandle handle{env, name, config, current, this};
 
  private:
-  LogDirsEnv LogEnv() {
-    LogDirsEnv env;
-    env.loop = &loop;
-    env.pool = &pool;
-    env.file_system = &files;
-    env.random = &random;
-    return env;
-  }
+  LogDirsEnv LogEnv() { return LogDirsEnv{{&loop, &pool, &files, &random}}; }
 };
 
 }  // namespace quorate::testing
