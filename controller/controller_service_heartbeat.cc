@@ -53,8 +53,7 @@ std::string ControllerService::FollowHeartbeat(const pb::HeartbeatRequest& reque
     c_.awaited_.OnReturn(id);
     c_.cluster_.Unfence(id, changes);
     reason = absl::StrFormat(cause_text::kBrokerCaughtUp, id.value());
-  } else if (request.needs_space()) {
-    DeletedTopicsControl::MakeSpace(id, changes);
+  } else if (request.needs_space() && DeletedTopicsControl::MakeSpace(id, changes)) {
     reason = absl::StrFormat(cause_text::kSpaceNeeded, id.value());
   } else if (const int32_t level = request.needed_metadata_level(); level > 0) {
     // As long as some node cannot, nothing is written, and the broker asks again.

@@ -14,6 +14,7 @@
 #include "controller/report_error.h"
 #include "metadata/config/topic_config.h"
 #include "metadata/deleted_topics.h"
+#include "metadata/disks.h"
 #include "metadata/entry_records.h"
 #include "metadata/internal_topics.h"
 #include "metadata/partition_health.h"
@@ -186,11 +187,15 @@ void Forget(const pb::DeletedTopicRecord& topic, ChangeSet* changes) {
   Put(std::move(gone), changes);
 }
 
-bool KeepsRecords(const pb::DeletedTopicRecord& topic, NodeId broker) {
-  return std::any_of(topic.partitions().begin(), topic.partitions().end(),
-                     [broker](const Partition& partition) {
-                       return Contains(ListOf(partition.replicas()), broker);
-                     });
+// True if `topic` has a replica on `broker` in a log directory that is not known to have room.
+bool TakesScarceSpace(const pb::DeletedTopicRecord& topic, NodeId broker,
+                      const pb::DisksRecord& disks) {
+  return std::ranges::any_of(topic.partitions(), [&](const Partition& partition) {
+    const PartitionState places = PlacesOf(partition);
+    if (!Contains(places.replicas, broker)) return false;
+    const pb::DisksRecord::Disk* const disk = FindDisk(disks, places.DirectoryOf(broker));
+    return disk == nullptr || disk->usable_bytes() < 0 || disk->nearly_full();
+  });
 }
 
 // The one that is meant, or nullptr.
@@ -235,8 +240,9 @@ WallMillis DeletedTopicsControl::KeepAs(const std::string& name, bool closed,
   out.set_name(name);
   const WallMillis now = clock_.WallNow();
   out.set_deleted_ms(now);
-  const int64_t longest = INT64_MAX - now;
-  out.set_kept_until_ms(now + std::min(config_.deleted_topic_retention_ms, longest));
+  const int64_t longest = kKeptUntilRestored - 1 - now;
+  out.set_kept_until_ms(closed ? kKeptUntilRestored
+                               : now + std::min(config_.deleted_topic_retention_ms, longest));
   for (const auto& [index, state] : topic.partitions) *out.add_partitions() = Outline(state);
   const ConfigMap* const configs =
       changes->image().FindConfigs(ConfigResourceType::kTopic, topic.name);
@@ -449,14 +455,17 @@ void DeletedTopicsControl::RemoveExpired(ChangeSet* changes) const {
   ForgetVoidMarkers(changes);
 }
 
-void DeletedTopicsControl::MakeSpace(NodeId broker, ChangeSet* changes) {
+bool DeletedTopicsControl::MakeSpace(NodeId broker, ChangeSet* changes) {
+  const pb::DisksRecord disks = DisksOf(changes->image(), broker);
   const std::vector<pb::DeletedTopicRecord> topics = DeletedTopics(changes->image());
   const pb::DeletedTopicRecord* oldest = nullptr;
   for (const pb::DeletedTopicRecord& topic : topics) {
-    if (!KeepsRecords(topic, broker)) continue;
+    if (topic.kept_until_ms() == kKeptUntilRestored || !TakesScarceSpace(topic, broker, disks))
+      continue;
     if (oldest == nullptr || topic.deleted_ms() < oldest->deleted_ms()) oldest = &topic;
   }
   if (oldest != nullptr) Forget(*oldest, changes);
+  return oldest != nullptr;
 }
 
 std::optional<Micros> DeletedTopicsControl::UntilNextExpiry(const MetadataImage& image) const {

@@ -50,8 +50,8 @@ class DeletedTopicsControl {
 
   // Fills one response entry per topic, in the request's order; each succeeds or fails by itself.
   // If a newer topic has the name, it is deleted in the same unit, so that one topic has the name
-  // at any time; the newer topic is kept under another name, closed. A partition without a complete
-  // replica is restored without a leader.
+  // at any time; the newer topic is kept under another name, closed, until it is restored. A
+  // partition without a complete replica is restored without a leader.
   void Restore(const pb::RestoreTopicsRequest& request, ChangeSet* changes,
                pb::RestoreTopicsResponse* response) const;
 
@@ -68,8 +68,9 @@ class DeletedTopicsControl {
   // Forgets the deleted topics whose time is over, so that brokers remove their records, and the
   // markers that are owed to topics that cannot come back.
   void RemoveExpired(ChangeSet* changes) const;
-  // Forgets the topic that was deleted first, among those whose records `broker` has.
-  static void MakeSpace(NodeId broker, ChangeSet* changes);
+  // Forgets the topic that was deleted first, among those that `broker` has on a disk without room.
+  // Returns false if there is none.
+  static bool MakeSpace(NodeId broker, ChangeSet* changes);
   // How long until the next deleted topic expires; nullopt: there is none.
   std::optional<Micros> UntilNextExpiry(const MetadataImage& image) const;
 

@@ -74,6 +74,13 @@ class DeletedTopicsTest : public ::testing::Test {
     }
     return h.Do<pb::RestoreTopicsResponse>("RestoreTopics", request).topics(0).error();
   }
+  void AskForSpace(int broker) {
+    pb::HeartbeatRequest beat;
+    *beat.mutable_caller() = h.Caller(broker);
+    beat.set_applied_index(h.controller->committed().index().value());
+    beat.set_needs_space(true);
+    h.Do<pb::HeartbeatResponse>("Heartbeat", beat);
+  }
   size_t Kept() const { return DeletedTopics(h.controller->committed()).size(); }
   Uuid IdOf(const std::string& name) const { return h.Name(name, 0).topic_id; }
 
@@ -313,13 +320,22 @@ TEST_F(DeletedTopicsTest, ABrokerWithoutSpaceLetsTheOldestGoThatItHas) {
     Delete(name);
     h.loop.Advance(Millis(5));
   }
-  pb::HeartbeatRequest beat;
-  *beat.mutable_caller() = h.Caller(2);
-  beat.set_applied_index(h.controller->committed().index().value());
-  beat.set_needs_space(true);
-  h.Do<pb::HeartbeatResponse>("Heartbeat", beat);
+  AskForSpace(2);
   ASSERT_EQ(Kept(), 1u);
   EXPECT_EQ(DeletedTopics(h.controller->committed())[0].name(), "b");
+}
+
+TEST_F(DeletedTopicsTest, ATopicThatMadeWayOutlastsTheRetentionAndALackOfSpace) {
+  h.CreateTopic("a", 1, 3);
+  Delete("a");
+  h.CreateTopic("a", 1, 3);
+  const Uuid newer = IdOf("a");
+  ASSERT_EQ(Restore("a"), 0);
+  AskForSpace(2);
+  h.loop.Advance(Millis(2 * kRetentionMs));
+  ASSERT_EQ(Restore("a-meanwhile"), 0);
+  EXPECT_EQ(IdOf("a-meanwhile"), newer);
+  EXPECT_EQ(Delete("a-meanwhile"), h.loop.clock().WallNow() + kRetentionMs) << "like any topic now";
 }
 
 TEST_F(DeletedTopicsTest, NothingIsKeptWhileANodeCouldNotFollow) {

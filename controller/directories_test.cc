@@ -4,6 +4,7 @@
 
 #include "controller/testing/controller_harness.h"
 #include "gtest/gtest.h"
+#include "metadata/deleted_topics.h"
 #include "metadata/disks.h"
 #include "metadata/kinds.h"
 #include "metadata/testing/records.h"
@@ -467,6 +468,32 @@ TEST_F(DirectoriesTest, ADirectoryReturnsAndALateHeartbeatDoesNotFailItAgain) {
   h.Do<pb::HeartbeatResponse>("Heartbeat", beat);
   Fail(1, Disk(1));
   EXPECT_EQ(h.Partition("a", partition).leader, NodeId(1));
+}
+
+TEST_F(DirectoriesTest, AFullDiskCostsOnlyTheDeletedTopicsThatAreOnIt) {
+  Start(1, 1, {{1, 0}, {2, 0}});
+  Tell({90, 20});
+  ASSERT_EQ(CountOnFirstDisk("older", 1), 1);
+  Tell({20, 90});
+  ASSERT_EQ(CountOnFirstDisk("newer", 1), 0);
+  for (const char* name : {"older", "newer"}) {
+    pb::DeleteTopicsRequest deletion;
+    *deletion.mutable_caller() = h.Caller(1);
+    deletion.add_topics()->set_name(name);
+    h.Do<pb::DeleteTopicsResponse>("DeleteTopics", deletion);
+    h.loop.Advance(Millis(5));
+  }
+  Tell({20, 5});
+  pb::HeartbeatRequest beat;
+  *beat.mutable_caller() = h.Caller(1);
+  beat.set_needs_space(true);
+  for (int i = 0; i < 2; ++i) {
+    beat.set_applied_index(h.controller->committed().index().value());
+    h.Do<pb::HeartbeatResponse>("Heartbeat", beat);
+    const auto kept = DeletedTopics(h.controller->committed());
+    ASSERT_EQ(kept.size(), 1U);
+    EXPECT_EQ(kept[0].name(), "older");
+  }
 }
 
 TEST_F(DirectoriesTest, ARestoreFromAFailedDirectoryLeavesTheNewerTopicAlone) {

@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/clock.h"
 #include "base/ids.h"
 #include "metadata/metadata_delta.h"
 #include "metadata/metadata_image.h"
@@ -21,6 +22,9 @@ namespace quorate {
 // A topic that made way for a restored one is kept under its name with this suffix, and perhaps a
 // number behind that.
 inline constexpr char kDisplacedSuffix[] = "-meanwhile";
+// Nobody deleted such a topic, so it stays until it is restored. This is its `kept_until_ms`, the
+// last day of the year 9999; that of any other topic is earlier.
+inline constexpr WallMillis kKeptUntilRestored = 253'402'214'400'000;
 
 // The name of a topic that made way for `name`, without the number.
 std::string DisplacedNameOf(std::string_view name);

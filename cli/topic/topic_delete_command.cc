@@ -22,6 +22,7 @@
 #include "diagnosis/disk_findings.h"
 #include "diagnosis/topic_stakes.h"
 #include "history/moment.h"
+#include "metadata/deleted_topics.h"
 #include "proto/kafka/error.h"
 #include "proto/kafka/status_to_error.h"
 
@@ -241,7 +242,9 @@ int ListDeletedTopics(const TopicOptions& options) {
   std::vector<std::vector<std::string>> rows;
   for (const DeletedTopicView& topic : *topics) {
     rows.push_back({topic.name, std::to_string(topic.partitions), TimeText(topic.deleted_ms),
-                    TimeText(topic.kept_until_ms), topic.id.ToString()});
+                    topic.kept_until_ms == kKeptUntilRestored ? "it is restored"
+                                                              : TimeText(topic.kept_until_ms),
+                    topic.id.ToString()});
   }
   PrintTable({"NAME", "PARTITIONS", "DELETED", "KEPT UNTIL", "ID"}, rows);
   return kExitDone;
