@@ -160,9 +160,12 @@ Remedies RemediesWithoutLeader(const PartitionTrouble& trouble, const Absent& ab
 Remedies RemediesFor(const PartitionTrouble& trouble, const Absent& absent,
                      const MetadataImage& image) {
   if (!absent.misplaced.empty()) {
-    const RemedyStep first = trouble.failed.empty()
-                                 ? StepFor(Remedy::kRestoreDirectory, absent.misplaced)
-                                 : StepFor(Remedy::kRepairDirectory, {trouble.failed.front()});
+    // A replica that has all records comes first.
+    ReplicaList failed = trouble.failed;
+    const ReplicaList intact = IntactCandidates(trouble.state);
+    std::ranges::stable_partition(failed, [&](NodeId id) { return Contains(intact, id); });
+    const RemedyStep first = failed.empty() ? StepFor(Remedy::kRestoreDirectory, absent.misplaced)
+                                            : StepFor(Remedy::kRepairDirectory, {failed.front()});
     // No election gives up a directory that is still in log.dirs.
     if (!trouble.health.offline || trouble.failed.size() == trouble.state.replicas.size())
       return {first};

@@ -9,6 +9,7 @@
 #include "admin/nodes.h"
 #include "admin/outages.h"
 #include "base/printable.h"
+#include "base/status_macros.h"
 #include "cli/metadata/metadata_commands.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/table.h"
@@ -24,23 +25,16 @@ using nlohmann::json;
 constexpr size_t kMaxDiskTopics = 20;
 constexpr size_t kMostMoves = 10;
 
-// The moves between disks that `quorate rebalance --disks` would make, of the brokers that tell.
-json HelpfulMoves(BrokerClients& clients) {
-  json moves = json::array();
-  if (clients.is_kafka()) return moves;
-  for (const auto& [id, address] : clients.brokers()) {
-    const auto disks = DiskLoadsAt(clients.At(id));
-    if (!disks.ok()) continue;
-    for (const auto& [replica, from, to] : PlanDisks(*disks).moves) {
-      moves.push_back({{"broker", id},
-                       {"topic", replica.topic},
-                       {"partition", replica.partition},
-                       {"bytes", replica.bytes},
-                       {"from", (*disks)[from].path},
-                       {"to", (*disks)[to].path}});
-    }
+// Adds the moves between the disks of `broker` that `quorate rebalance --disks` would make.
+void AddHelpfulMoves(int32_t broker, const std::vector<DiskLoad>& disks, json* moves) {
+  for (const auto& [replica, from, to] : PlanDisks(disks).moves) {
+    moves->push_back({{"broker", broker},
+                      {"topic", replica.topic},
+                      {"partition", replica.partition},
+                      {"bytes", replica.bytes},
+                      {"from", disks[from].path},
+                      {"to", disks[to].path}});
   }
-  return moves;
 }
 
 absl::StatusOr<pb::Disks> DisksOf(BrokerClients& clients, int32_t broker) {
@@ -85,7 +79,7 @@ absl::Status PrintDisks(BrokerClients& clients, const ClientOptions& client, boo
   std::vector<std::vector<std::string>> disk_rows;
   std::map<std::string, TopicSpace> topics;  // on all brokers
   int64_t deleted = 0;                       // of topics that can come back, on all brokers
-  json out = {{"schema", "quorate.why.disk/1"}, {"disks", json::array()}};
+  json out = {{"schema", "quorate.why.disk/1"}, {"disks", json::array()}, {"moves", json::array()}};
   absl::Status problem = absl::UnavailableError("no broker is up");
   for (const auto& [id, address] : clients.brokers()) {
     const absl::StatusOr<pb::Disks> disks = DisksOf(clients, id);
@@ -95,7 +89,15 @@ absl::Status PrintDisks(BrokerClients& clients, const ClientOptions& client, boo
       disk_rows.push_back({std::to_string(id), "?", std::string(problem.message())});
       continue;
     }
+    std::vector<std::string> failed;
+    const auto loads = DiskLoadsAt(clients.At(id), &failed);
+    if (loads.ok() && !clients.is_kafka()) AddHelpfulMoves(id, *loads, &out["moves"]);
+    for (const std::string& path : failed) {
+      disk_rows.push_back({std::to_string(id), path, "failed"});
+      CommandGaps()->push_back(absl::StrFormat("%s on broker %d: it has failed", path, id));
+    }
     for (const auto& directory : disks->directories()) {
+      if (std::ranges::count(failed, directory.path()) > 0) continue;
       int64_t taken = 0;
       int64_t kept = 0;
       for (const auto& partition : directory.deleted()) kept += partition.size_bytes();
@@ -120,7 +122,6 @@ absl::Status PrintDisks(BrokerClients& clients, const ClientOptions& client, boo
   std::vector<std::pair<std::string, TopicSpace>> largest(topics.begin(), topics.end());
   std::stable_sort(largest.begin(), largest.end(),
                    [](const auto& a, const auto& b) { return a.second.bytes > b.second.bytes; });
-  out["moves"] = HelpfulMoves(clients);
   if (as_json) {
     out["topics"] = json::array();
     for (const auto& [name, topic] : largest) {

@@ -115,6 +115,8 @@ def test_a_hanging_disk_fails_only_its_directory(fixture):
         check(waiting[0]() != 0, "a write that hangs was acknowledged")
         eventually(lambda: disks.bad in quorate("why", "--bootstrap-server", node.address)[1],
                    "why does not name the directory")
+        table = quorate("why", "disk", "--bootstrap-server", node.address)[1]
+        check([disks.bad, "failed"] in [row.split()[1:] for row in table.splitlines()], table)
         produce_lines(node, "well", ["second"])
         check(node.stop() == 0, node.log()[-2000:])
     node.start()
