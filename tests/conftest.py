@@ -135,8 +135,16 @@ def fixture(request):
     made.close()
 
 
+@pytest.fixture(scope="session")
+def own_mounts(has_own_network):
+    """Hides this worker's mounts. A sandbox that copied one would keep its file system alive."""
+    assert has_own_network
+    assert own_network.LIBC.unshare(own_network.CLONE_NEWNS) == 0
+    subprocess.run(["mount", "--make-rprivate", "/"], check=True)
+
+
 @pytest.fixture
-def loop_disk(fixture):
+def loop_disk(fixture, own_mounts):
     """Makes LoopDisks, as in `loop_disk(node.data, "xfs")`. The test needs the marker `root`."""
     disks = []
 

@@ -20,7 +20,7 @@ MEGABYTES, BLOCK_BYTES = 300, 4096
 
 
 @pytest.fixture
-def pool(fixture):
+def pool(fixture, own_mounts):
     """The storage behind the volume."""
     path = pathlib.Path(fixture.directory, "pool")
     path.mkdir()

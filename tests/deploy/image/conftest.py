@@ -11,7 +11,6 @@ from deploy.image.containers import Engine
 from deploy.image.engine import set_up_network, show, unpack_layout
 from harness.command import ROOT
 from harness.installer import online
-from harness.own_network import CLONE_NEWNS, LIBC
 
 
 def pytest_itemcollected(item):
@@ -20,9 +19,7 @@ def pytest_itemcollected(item):
 
 
 @pytest.fixture(scope="session")
-def image(has_own_network):
-    assert has_own_network and LIBC.unshare(CLONE_NEWNS) == 0
-    subprocess.run(["mount", "--make-rprivate", "/"], check=True)
+def image(own_mounts):
     with tempfile.TemporaryDirectory(prefix="quorate-image-") as work:
         path = pathlib.Path(os.environ.get("QUORATE_IMAGE", f"{work}/image.tar"))
         if "QUORATE_IMAGE" not in os.environ:
