@@ -89,14 +89,14 @@ TEST_F(TroublesTest, OfSeveralFailedDirectoriesTheOneWithAllRecordsIsNamed) {
   ASSERT_TRUE(partition.ParseFromString(PartitionRecord(kA, 0, {3, 1})));
   for (const int id : {3, 1}) {
     pb::MetadataRecord broker;
-    ASSERT_TRUE(broker.ParseFromString(RegisterRecord(id, id)));
+    ASSERT_TRUE(broker.ParseFromString(RegisterRecord(id, 0)));
     broker.mutable_register_broker()->add_log_directory_ids(TestUuid(10 + id).ToBytes());
     Append({broker.SerializeAsString()}, "");
     partition.mutable_partition()->add_directories(TestUuid(10 + id).ToBytes());
   }
   Append({TopicRecord("a", kA), partition.SerializeAsString()}, "");
-  Append({FailedDirectoryRecord(3, 3, TestUuid(13)), IsrRecord(kA, 0, {1}, 1)}, "3 failed");
-  Append({FailedDirectoryRecord(1, 1, TestUuid(11)), IsrRecord(kA, 0, {1}, -1)}, "1 failed");
+  Append({FailedDirectoryRecord(3, 0, TestUuid(13)), IsrRecord(kA, 0, {1}, 1)}, "3 failed");
+  Append({FailedDirectoryRecord(1, 0, TestUuid(11)), IsrRecord(kA, 0, {1}, -1)}, "1 failed");
   const WhyFindings findings = FindingsIn(Find(), "a");
   ASSERT_EQ(findings.size(), 1U);
   EXPECT_NE(AdviceText(findings[0]).find("the log of broker 1 names"), std::string::npos)
