@@ -24,6 +24,7 @@ constexpr int64_t kReservePiece = 256 << 10;
 constexpr int64_t kHalfReserve = SpaceReserve::kReserveBytes / 2;
 
 bool IsDiskFull(const absl::Status& status) {
+  if (status.ok()) return false;
   return (absl::IsResourceExhausted(status) &&
           !HasReason(status, ErrorReason::kNoFileDescriptors)) ||
          status.GetPayload(kNoSpacePayload).has_value();

@@ -33,7 +33,7 @@ void DiskJobs::Start(const std::shared_ptr<Job>& job, DiskJobs* other) {
   if (other != nullptr) other->jobs_.push_back(job);
   PoolFor(job->kind)->RunThen(
       loop_, [job = job.get()] { return job->is_abandoned ? Hangs() : job->Run(); },
-      guard_.Wrap([this, job, own](const absl::Status& status) {
+      guard_.Wrap([this, job = job, own](const absl::Status& status) {
         jobs_.erase(own);
         LeaveSource(job);
         if (!job->is_abandoned) return job->Complete();

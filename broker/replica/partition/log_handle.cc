@@ -245,11 +245,12 @@ void LogHandle::BeginFlush(DiskJob kind) {
     return;
   }
   job_ = Job::kFlush;
-  Write(FlushPlanner::Prepare(log()->state()), [this, kind](FlushJob prepared) {
-    const auto job = std::make_shared<FlushJob>(std::move(prepared));
+  Write(FlushPlanner::Prepare(log()->state()), [this, kind](FlushJob&& prepared) {
+    auto job = std::make_shared<FlushJob>(std::move(prepared));
     directory_->Submit(
-        kind, [job] { return job->Run(); }, guard_.Wrap([this, job](const absl::Status& status) {
-          RunOwn(Access::kWrite, [this, job, status](Log*) { OnFlushed(job, status); });
+        kind, [job] { return job->Run(); }, guard_.Wrap([this, job](absl::Status status) mutable {
+          RunOwn(Access::kWrite, [this, job = std::move(job), status = std::move(status)](
+                                     Log*) mutable { OnFlushed(std::move(job), status); });
         }));
   });
 }
