@@ -113,7 +113,8 @@ const std::vector<Mutant>& Mutants() {
       {"F4", "answer-producer-ids-before-commit", kDense},
       // Checkpointed offsets count for any topic of their name, and a follower joins the ISR with
       // any log start offset.
-      {"F5", "trust-offsets-by-name", kDense},
+      {"F5", "trust-offsets-by-name",
+       "--minutes 0.4 --faults crash-at-a-point,crash-in-a-write,full-disk,admin-storm"},
       // Followers' requests wait for the memory that clients' requests have taken.
       {"F9", "followers-share-memory", "--scenario F9"},
       // A post to a stream loop can overtake an earlier one.
