@@ -92,9 +92,7 @@ bool Broker::IsDirectoryIntact(const Uuid& id) {
   const std::vector<Uuid>& ids = config_.log_directory_ids;
   const auto index = static_cast<size_t>(std::ranges::find(ids, id) - ids.begin());
   if (index == ids.size()) return false;
-  const std::string& directory = options_.replicas.log_directories.at(index);
-  const ReplicaDirectories& directories = replicas_->directories();
-  return !directories.HasFailed(directory) || directories.AwaitsReplay(directory);
+  return !replicas_->directories().IsLost(options_.replicas.log_directories.at(index));
 }
 
 void Broker::OnDirectoryReturned(const std::string& directory) {

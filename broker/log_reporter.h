@@ -31,7 +31,7 @@ class LogReporter {
     ControllerChannel* channel;
     const ReplicaManager* replicas;
     CallingBroker caller;
-    // Whether the log directory with this id works, or only lacks the space for a replay.
+    // Whether the log directory with this id works, only hangs, or lacks the space for a replay.
     std::function<bool(const Uuid&)> is_directory_intact;
   };
   explicit LogReporter(Env env) : env_(std::move(env)) {}

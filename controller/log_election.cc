@@ -92,8 +92,8 @@ void LogElection::MaybeElect(const TopicPartition& tp, const PartitionState& sta
     const auto found = round.received.find(id);
     const bool has_reported =
         found != round.received.end() && found->second.broker_epoch == broker->epoch;
-    // A directory also fails while it is too full for a replay, and then it has lost nothing. Only
-    // its broker can tell that from a disk fault.
+    // A directory also fails while it hangs or is too full for a replay, and then it has lost
+    // nothing. Only its broker can tell that from a disk fault.
     if (broker->HasFailed(state.DirectoryOf(id)) && !IsUnreadableOn(*broker, state))
       return {id, has_reported && !found->second.has_intact_directory ? kFaulty : kClosed};
     if (!can_lead(id)) return {id, kFaulty};

@@ -32,10 +32,6 @@ class ReplicaDirectories {
   bool HasFailed(const std::string& directory) const {
     return env_->logs->directories().HasFailed(directory);
   }
-  // Whether it has failed only until there is space to replay its write-ahead log.
-  bool AwaitsReplay(const std::string& directory) const {
-    return env_->logs->directories().ByPath(directory)->awaits_replay();
-  }
   // Whether it has failed by an error, and not only hangs or awaits its replay.
   bool IsLost(const std::string& directory) const {
     return HasFailed(directory) && !env_->logs->directories().ByPath(directory)->may_return();

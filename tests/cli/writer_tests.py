@@ -47,9 +47,9 @@ class TwoDisks:
             os.remove(f"{self.bad}.stalled")
 
 
-def send(client, topic):
+def send(client, topic, acks=-1):
     """Returns a function that waits for the error code."""
-    response = client.send("Produce", 9, {"Acks": -1, "TimeoutMs": 30_000, "TopicData": [
+    response = client.send("Produce", 9, {"Acks": acks, "TimeoutMs": 30_000, "TopicData": [
         {"Name": topic, "PartitionData": [{"Index": 0, "Records": batches.record_batch()}]}]})
     return lambda: response()["Responses"][0]["PartitionResponses"][0]["ErrorCode"]
 
@@ -326,3 +326,30 @@ def test_only_the_replicas_of_a_stalled_disk_fail_over_and_return(fixture, timeo
     eventually(lambda: cluster.partitions("ill")[0]["leader"] == 1, "it does not lead again", 60)
     check(cluster.numbers("ill") == [1, 2], "the records differ")
     check("broker 1 is fenced" not in node.log(), "the broker was fenced")
+
+
+def test_an_election_after_a_crash_waits_for_a_disk_that_hangs(fixture):
+    def env(node):
+        return {**fixture.preloaded("slow_disk"), "QUORATE_SLOW_DISK": f"{node.directory}/bad"}
+
+    cluster = Brokers(fixture, "log.dirs={directory}/good,{directory}/bad",
+                      "quorate.disk.stall.timeout.ms=3000", env=env)
+    first, second = cluster.nodes[1], cluster.nodes[2]
+    for topic, replicas in (("well", "1"), ("ill", "1:2"), ("alone", "2")):
+        cluster.run("topic", "create", topic, "--replica-assignment", replicas,
+                    "-c", "quorate.durability=os")
+    produce_lines(first, "ill", ["1"])
+    second.kill()
+    eventually(lambda: cluster.partitions("ill")[0]["isr"] == [1], "2 is still in sync", 60)
+    stall = pathlib.Path(first.directory, "bad.stalled")
+    with Client(first.address) as client:
+        stall.touch()
+        try:
+            send(client, "ill", acks=1)
+            eventually(lambda: has_failed_directory(first), "the directory does not fail", 60)
+            second.start(env=env(second))
+            eventually(lambda: cluster.partitions("alone")[0]["leader"] == 2, "2 leads nothing", 60)
+            check(cluster.partitions("ill")[0]["leader"] != 2, "the unverified replica leads")
+        finally:
+            stall.unlink()
+    eventually(lambda: len(cluster.partitions("ill")[0]["isr"]) == 2, "it does not return", 60)

@@ -187,7 +187,8 @@ TEST_F(WriteAheadLogTest, DeletingATopicFreesTheSpaceThatAReplayLacks) {
   cluster_.Restart(1);
   for (const TopicPartition& id : ids_) cluster_.Commit({IsrRecord(id.topic_id, 0, {}, -1)});
   cluster_.Run(std::chrono::seconds(5));
-  ASSERT_TRUE(cluster_.replicas(1).directories().AwaitsReplay("/data"));
+  ASSERT_TRUE(cluster_.replicas(1).directories().HasFailed("/data"));
+  ASSERT_FALSE(cluster_.replicas(1).directories().IsLost("/data"));
   cluster_.Commit({RemoveTopicRecord(ids_[0].topic_id)});
   cluster_.Run(std::chrono::seconds(5));
   ASSERT_FALSE(cluster_.replicas(1).directories().HasFailed("/data"));
