@@ -45,6 +45,16 @@ absl::StatusOr<pb::Disks> DisksOf(BrokerClients& clients, int32_t broker) {
   return answer.disks();
 }
 
+void PrintLargestTopics(const std::vector<std::pair<std::string, TopicSpace>>& largest) {
+  std::vector<std::vector<std::string>> topic_rows;
+  for (size_t i = 0; i < std::min(largest.size(), kMaxDiskTopics); ++i) {
+    const auto& [name, topic] = largest[i];
+    topic_rows.push_back(
+        {name, SizeText(topic.bytes), topic.growth == 0 ? "-" : SizeText(topic.growth)});
+  }
+  PrintTable({"TOPIC", "ALL REPLICAS", "WRITTEN A DAY"}, topic_rows);
+}
+
 void PrintMoves(const json& moves, const ClientOptions& client) {
   std::vector<std::vector<std::string>> rows;
   for (const json& move : moves) {
@@ -133,13 +143,7 @@ absl::Status PrintDisks(BrokerClients& clients, const ClientOptions& client, boo
   }
   PrintTable({"BROKER", "DIRECTORY", "TOPICS", "FREE", "DISK"}, disk_rows);
   PrintLine("");
-  std::vector<std::vector<std::string>> topic_rows;
-  for (size_t i = 0; i < std::min(largest.size(), kMaxDiskTopics); ++i) {
-    const auto& [name, topic] = largest[i];
-    topic_rows.push_back(
-        {name, SizeText(topic.bytes), topic.growth == 0 ? "-" : SizeText(topic.growth)});
-  }
-  PrintTable({"TOPIC", "ALL REPLICAS", "WRITTEN A DAY"}, topic_rows);
+  PrintLargestTopics(largest);
   PrintLine("");
   PrintMoves(out["moves"], client);
   PrintWaysToFreeSpace(deleted, client);
