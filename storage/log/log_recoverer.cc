@@ -155,7 +155,8 @@ absl::Status LogRecoverer::VerifySegments(bool expects_manifest) {
     stated = manifest_->segments.begin()->first;
   // Emptying a log removes the manifest.
   const bool lost_manifest = expects_manifest && !manifest_ && !mark_;
-  if (!stated && lost_manifest) stated = log_.bounds.start;
+  // On a full disk, retention empties the manifest, and the checkpoint keeps an earlier start.
+  if (!stated && lost_manifest && !names_.contains(kManifestName)) stated = log_.bounds.start;
   const Offset start = std::max(log_.bounds.start, stated.value_or(Offset(0)));
   if (stated.has_value() && bases_.front() > start) {
     return DamageError(absl::StrFormat("%s: the segments with offsets %d to %d are missing",
@@ -195,13 +196,15 @@ absl::Status LogRecoverer::RewriteDerivedFiles() {
   if (log_.file_system->ReadFile(log_.PathOf(kEpochCheckpointName)).value_or("") != text) {
     written = ReplaceUnsynced(log_.file_system, log_.PathOf(kEpochCheckpointName), text);
   }
-  if (!manifest_.has_value()) {
+  Q_RETURN_IF_ERROR(log_.MoveStartMarker(log_.bounds.start));
+  // Without a marker, the emptied manifest has to stay, and a full disk might not create it again.
+  if (!manifest_.has_value() && log_.verifier->start().offset().has_value()) {
     IgnoreError(ReplaceUnsynced(log_.file_system, log_.PathOf(kManifestName), log_.IssueManifest()),
                 "the next epoch or segment writes it");
   }
   const bool is_stored = !manifest_ || manifest_->epochs.entries() == log_.epochs.entries();
   log_.epochs_written = written.ok() && is_stored ? log_.epochs.version() : UINT64_MAX;
-  return log_.MoveStartMarker(log_.bounds.start);
+  return absl::OkStatus();
 }
 
 // What was read back may have been in the page cache alone.

@@ -30,7 +30,8 @@ absl::StatusOr<std::optional<LogManifest>> LogVerifier::Load(const std::set<std:
     const std::string path = *directory_ + "/" + kManifestName;
     Q_ASSIGN_OR_RETURN(const std::string bytes, files_->ReadFile(path, INT32_MAX));
     manifest = LogManifest::Parse(bytes);
-    LOG_IF(WARNING, !manifest.has_value()) << path << " is torn or corrupt; rebuilt from the log";
+    LOG_IF(WARNING, !manifest.has_value() && !bytes.empty())
+        << path << " is torn or corrupt; rebuilt from the log";
   }
   if (manifest.has_value()) Remember(*manifest);
   Q_RETURN_IF_ERROR(note_.Load(manifest ? std::optional(manifest->note_sequence) : std::nullopt));
@@ -80,6 +81,16 @@ std::string LogVerifier::Issue(const LogManifest& manifest) {
   QCHECK_EQ(manifest.note_sequence, note_.sequence());
   Remember(manifest);
   return manifest.Serialize();
+}
+
+absl::Status LogVerifier::EmptyManifest() {
+  Invalidate();
+  const auto file = files_->Open(*directory_ + "/" + kManifestName, OpenMode::kWrite);
+  if (absl::IsNotFound(file.status())) return absl::OkStatus();
+  const absl::Status emptied = file.ok() ? (*file)->Truncate(0) : file.status();
+  // btrfs keeps its last metadata space for removals.
+  if (absl::IsResourceExhausted(emptied) && file.ok()) return Drop();
+  return emptied.ok() ? (*file)->Sync() : emptied;
 }
 
 absl::Status LogVerifier::Drop() {

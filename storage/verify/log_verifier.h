@@ -80,6 +80,9 @@ class LogVerifier {
   std::string Issue(const LogManifest& manifest);
   // Removes the manifest and the marker before the log is emptied. ERRORS: as FileSystem.
   absl::Status Drop();
+  // Withdraws the manifest, also on a full disk. Its file stays, to show that it was not lost with
+  // the first segments. BLOCKS. ERRORS: as FileSystem.
+  absl::Status EmptyManifest();
 
  private:
   void Remember(const LogManifest& manifest);

@@ -204,6 +204,29 @@ TEST_F(LogVerifierTest, FilesThatAreLostWithTheManifestAreRebuiltOrMissed) {
   }
 }
 
+TEST_F(LogVerifierTest, WhatRetentionDeletedOnAFullDiskIsNotMissed) {
+  Append(1);
+  ASSERT_TRUE(log_->Roll(0).ok());
+  Append(1, 5000);
+  ASSERT_TRUE(log_->Flush().ok());
+  // The checkpoints cannot be written either, so they keep the old log start offset.
+  options_.recovery_point = log_->flushed_end_offset();
+  options_.expects_manifest = true;
+  files_.faults().full = files_.faults().names_need_space = true;
+  const auto removal = log_->DeleteOldSegments({.retention_ms = 100, .bound = Offset(4)}, 5000);
+  ASSERT_TRUE(removal.ok()) << removal.status();
+  ASSERT_TRUE(removal->Run().ok());
+  ASSERT_FALSE(files_.Exists(PathOf(0, ".log")));
+  SeededRandom random(1);
+  for (const bool is_full : {true, true, false}) {
+    files_.Crash(random);
+    files_.faults().full = is_full;
+    ASSERT_EQ(Open(/*clean=*/false), absl::OkStatus());
+    EXPECT_EQ(log_->log_start_offset(), Offset(2));
+    EXPECT_EQ(log_->end_offset(), Offset(4));
+  }
+}
+
 TEST_F(LogVerifierTest, ATimeIndexThatIsCutShortHidesNoRecord) {
   options_.config.index_interval_bytes = 1;
   ASSERT_TRUE(Open(/*clean=*/false).ok());
