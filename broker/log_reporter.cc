@@ -48,6 +48,8 @@ bool AddLogReport(const TopicPartition& id, const Partition& partition, const Lo
   out->set_end_offset(log->end_offset().value());
   out->set_high_watermark(partition.high_watermark().value());
   out->set_flushes(partition.config().flush_before_ack);
+  out->set_has_unflushed_tail(out->flushes() &&
+                              partition.handle().durable_end() < log->end_offset());
   const std::span<const EpochStart> epochs = log->epochs().entries();
   for (const EpochStart& entry : epochs.last(std::min(epochs.size(), kMaxEpochsPerLog))) {
     out->add_epochs(entry.epoch.value());

@@ -24,7 +24,8 @@ struct LogSummary {
   Offset high_watermark{0};  // may lag
   // The first offsets of its newest leader epochs, ascending.
   std::vector<std::pair<LeaderEpoch, Offset>> epochs = {};
-  bool flushes = false;  // its durability level is flush-before-ack
+  bool flushes = false;             // its durability level is flush-before-ack
+  bool has_unflushed_tail = false;  // although it flushes: it has lacked space since its start
 };
 
 // What the controller knows about one replica while the partition has no leader.

@@ -16,7 +16,8 @@ LogSummary SummaryFromProto(const pb::TellLogsRequest::Partition& log) {
   LogSummary summary{.last_epoch = LeaderEpoch(log.last_epoch()),
                      .end = Offset(log.end_offset()),
                      .high_watermark = Offset(std::min(log.high_watermark(), log.end_offset())),
-                     .flushes = log.flushes()};
+                     .flushes = log.flushes(),
+                     .has_unflushed_tail = log.has_unflushed_tail()};
   for (int i = 0; i < std::min(log.epochs_size(), log.epoch_starts_size()); ++i) {
     summary.epochs.emplace_back(LeaderEpoch(log.epochs(i)), Offset(log.epoch_starts(i)));
   }
@@ -32,7 +33,8 @@ ReplicaList IsrForChoice(const LeaderChoice& choice, const PartitionState& state
   const auto leader = std::ranges::find(reports, choice.leader, &ReplicaReport::broker);
   for (auto other = leader + 1; other != reports.end(); ++other) {
     if (other->log != nullptr && Contains(state.recovery.unverified, other->broker) &&
-        other->log->last_epoch == leader->log->last_epoch && other->log->end == leader->log->end) {
+        other->log->last_epoch == leader->log->last_epoch && other->log->end == leader->log->end &&
+        !other->log->has_unflushed_tail) {
       isr.push_back(other->broker);
     }
   }

@@ -52,6 +52,7 @@ class LogElectionTest : public ::testing::Test {
     log->set_last_epoch(last_epoch);
     log->set_end_offset(end);
     log->set_has_intact_directory(end == kAwaitsReplay);
+    log->set_has_unflushed_tail(broker == cannot_flush);
     election.OnLogs(request, &changes);
   }
   void AllowUnclean() {
@@ -59,6 +60,7 @@ class LogElectionTest : public ::testing::Test {
   }
   PartitionState State() const { return *changes.image().FindPartition(id); }
 
+  int cannot_flush = 0;  // a broker
   const TopicPartition id{TestUuid(1), PartitionIndex(0)};
   const ControllerConfig config = testing::ControllerHarness::Config();
   const PartitionLookup lookup{};
@@ -80,6 +82,18 @@ TEST_F(LogElectionTest, TheHighestEpochLeadsOnceAllHaveTold) {
 TEST_F(LogElectionTest, OfEqualLogsThePreferredOneLeads) {
   for (const int broker : {3, 1, 2}) Tell(broker, 5, 100);
   EXPECT_EQ(State().leader, NodeId(1));
+}
+
+TEST_F(LogElectionTest, AnEqualLogIsInSyncAtOnceOnlyIfItIsFlushed) {
+  pb::MetadataRecord record;
+  auto* const partition = record.mutable_partition_change();
+  partition->set_topic_id(TestUuid(1).ToBytes());
+  partition->set_leader_recovering(false);
+  for (const int broker : {1, 2, 3}) partition->mutable_recovery()->add_unverified(broker);
+  changes.Add(record);
+  cannot_flush = 2;
+  for (const int broker : {2, 3, 1}) Tell(broker, 5, 100);
+  EXPECT_EQ(State().isr, Replicas({1, 3}));
 }
 
 TEST_F(LogElectionTest, WhatAnEarlierProcessOrAnEarlierLeaderToldDoesNotCount) {
