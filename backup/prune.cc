@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "backup/complete_backups.h"
 #include "backup/job_group.h"
 #include "backup/verify.h"
 #include "base/status_macros.h"
@@ -46,11 +47,16 @@ absl::StatusOr<Garbage> FindGarbage(const BackupRepository& repository, const Pr
     used.insert(NameOf(chunk));
     return absl::OkStatus();
   };
+  std::map<std::string, std::string> complete;
+  if (options.keeps_complete) {
+    Q_ASSIGN_OR_RETURN(complete, FindLastCompleteBackups(repository, names,
+                                                         [&] { return Proceed(options, lock); }));
+  }
   Garbage garbage;
   for (int64_t left = std::ssize(names); const std::string& name : names) {
     Q_RETURN_IF_ERROR(Proceed(options, lock));
     const bool is_recent = --left < std::max(options.keep, 1);
-    if (is_recent || options.keep_since) {
+    if (is_recent || options.keep_since || complete.contains(name)) {
       const auto manifest = repository.Read(name);
       if (absl::IsDataLoss(manifest.status()))
         return absl::DataLossError(std::string(manifest.status().message()) +
@@ -63,7 +69,10 @@ absl::StatusOr<Garbage> FindGarbage(const BackupRepository& repository, const Pr
         return absl::DataLossError(
             "the newest backup has missing or truncated chunks; create a new one first");
       if (left == 0) result->with_deleted_records = PartitionsWithDeletedRecords(*manifest);
-      if (is_recent || manifest->time_ms() >= *options.keep_since) {
+      const bool is_wanted =
+          is_recent || (options.keep_since && manifest->time_ms() >= *options.keep_since);
+      if (is_wanted || complete.contains(name)) {
+        if (!is_wanted) result->last_complete[BackupIdOf(name)] = complete[name];
         ++result->kept;
         Q_RETURN_IF_ERROR(ForEachChunk(*manifest, mark));
         continue;

@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -18,10 +19,12 @@
 
 namespace quorate {
 
-// A backup stays if either rule keeps it. The newest one always stays.
+// A backup stays if either rule keeps it. The newest one always stays. So does the last complete
+// one, if a cluster was restored without some topics' records.
 struct PruneOptions {
   int keep = 1;
   std::optional<WallMillis> keep_since = std::nullopt;
+  bool keeps_complete = true;
   bool dry_run = false;
   BlockingPool* pool = nullptr;  // may be null
   std::function<bool()> is_interrupted = nullptr;
@@ -35,6 +38,8 @@ struct PruneResult {
   int64_t bytes = 0;
   // The partitions of the newest backup that may hold records which the source has deleted.
   std::vector<std::string> with_deleted_records;
+  // The backups that stay against the rules, by id, each with a partition that later ones lack.
+  std::map<std::string, std::string> last_complete;
   bool has_unfinished_run = false;  // whose chunks stay
 };
 

@@ -24,5 +24,25 @@ TEST_F(PruneTest, EitherRuleKeepsABackupAndTheNewestStays) {
   EXPECT_TRUE(verified->problems.empty());
 }
 
+// These backups have no log directories, so each is of another cluster than the one before.
+TEST_F(PruneTest, TheLastBackupWithRecordsThatARestoreLeftOutStays) {
+  const auto write = [this](const std::vector<int64_t>& offsets) {
+    RestoreSource source = SampleSource(offsets, offsets.back() + 1);
+    source.manifest.mutable_partitions(0)->set_log_start(offsets.front());
+    return BackupIdOf(WriteBackupOf(source, NewWriter().get()).value());
+  };
+  write({0});
+  const std::string complete = write({0, 1});
+  write({2});
+  write({2, 3});
+  for (int run = 0; run < 2; ++run) {
+    const auto pruned = PruneBackups(*repository_, {});
+    EXPECT_EQ(pruned->kept, 2);
+    EXPECT_EQ(pruned->last_complete, (std::map<std::string, std::string>{{complete, "t-0"}}));
+  }
+  EXPECT_TRUE(VerifyBackups(*repository_, *repository_->Names(), false, nullptr)->problems.empty());
+  EXPECT_EQ(PruneBackups(*repository_, {.keeps_complete = false, .dry_run = true})->kept, 1);
+}
+
 }  // namespace
 }  // namespace quorate

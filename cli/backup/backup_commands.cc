@@ -43,6 +43,7 @@ struct TargetCommandOptions {
   int keep = 1;
   bool is_quick = false;
   bool dry_run = false;
+  bool allows_incomplete = false;
 };
 
 json BackupAsJson(const std::string& name, const pb::BackupManifest& manifest) {
@@ -176,6 +177,7 @@ absl::StatusOr<int> PruneTarget(const BackupRepository& repository,
   CatchHangup();
   PosixBlockingPool pool(JobGroup::kMaxRunning, "prune");
   PruneOptions rules{.keep = options.keep,
+                     .keeps_complete = !options.allows_incomplete,
                      .dry_run = options.dry_run,
                      .pool = &pool,
                      .is_interrupted = Interrupted};
@@ -187,6 +189,7 @@ absl::StatusOr<int> PruneTarget(const BackupRepository& repository,
                    {"dry_run", options.dry_run},
                    {"deleted", result.deleted},
                    {"kept", result.kept},
+                   {"last_complete", result.last_complete},
                    {"chunks", result.chunks},
                    {"bytes", result.bytes},
                    {"with_deleted_records", result.with_deleted_records}});
@@ -197,6 +200,12 @@ absl::StatusOr<int> PruneTarget(const BackupRepository& repository,
       Counted(std::ssize(result.deleted), "backup"), Counted(result.chunks, "chunk"),
       SizeText(result.bytes), Counted(result.kept, "backup")));
   for (const std::string& id : result.deleted) PrintLine("  " + id);
+  for (const auto& [id, partition] : result.last_complete) {
+    PrintLine(absl::StrFormat(
+        "Backup %s stays, because the cluster was restored without its records of %s. "
+        "--allow-incomplete deletes it.",
+        id, partition));
+  }
   if (result.has_unfinished_run)
     PrintLine("The chunks of an unfinished backup stay until a later one has finished.");
   if (result.with_deleted_records.empty()) return kExitDone;
@@ -255,6 +264,8 @@ void RegisterBackupCommands(Command app) {
                           .Between(1, INT32_MAX);
   prune.Add("--keep-within", &options->keep_within, "Keep all backups up to this age, such as 30d")
       .Check(DurationCheck());
+  prune.AddFlag("--allow-incomplete", &options->allows_incomplete,
+                "After a restore with --topic, let the last complete backup be deleted too");
   prune.AddFlag("--dry-run", &options->dry_run, "Only show what would be deleted");
   prune.BeforeRun([options, keep] {
     if (keep.given() || !options->keep_within.empty()) return +kExitDone;

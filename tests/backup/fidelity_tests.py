@@ -123,3 +123,22 @@ def test_a_backup_that_retention_overtakes(site, rate):
                           code=0 if rate == "130kB" else 3)
     assert not any(one.exception() for one in load)
     assert "retrying" in output and ("slower than retention" in output) == (rate == "20kB")
+
+
+@pytest.mark.parametrize("flags", [(), ("--topic", "orders")])
+def test_prune_keeps_the_last_complete_backup_after_a_partial_restore(site, flags):
+    source = site.source()
+    producer = Client(source.bootstrap).producer()
+    for topic in "orders", "ledger":
+        site.run("topic", "create", topic)
+        producer.produce(topic, "old")
+    assert producer.flush(30) == 0
+    site.create()
+    [complete] = site.ids()
+    copy = site.restore(site.unformatted(), *flags)
+    for _ in range(2):
+        site.create("--bootstrap-server", copy.bootstrap)
+        said = site.run("backup", "prune", site.target, "--keep", 1)
+        assert (complete in site.ids()) == ("ledger-0" in said) == bool(flags), said
+    site.run("backup", "prune", site.target, "--keep", 1, "--allow-incomplete")
+    assert complete not in site.ids()
