@@ -10,6 +10,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_split.h"
+#include "base/edit_distance.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
 #include "cli/shared/registry_access.h"
@@ -32,6 +33,7 @@ struct SchemaOptions {
   std::string level;
   bool normalize = false;
   bool is_strict = false;
+  bool is_new = false;
   bool with_deleted = false;
   bool is_permanent = false;
   bool dry_run = false;
@@ -125,12 +127,31 @@ absl::StatusOr<StoredSchema> SchemaOfOptions(const SchemaOptions& options) {
   return schema;
 }
 
+// Any schema passes under a misspelled subject. ERRORS: kNotFound if one has nearly this name.
+absl::Status CheckIsNoTypo(const std::string& subject, const RegistryChannel& registry) {
+  Q_ASSIGN_OR_RETURN(const auto subjects, ListSubjects(registry, /*with_deleted=*/false));
+  const std::string typed = absl::AsciiStrToLower(subject);
+  const size_t too_far = std::min<size_t>(3, typed.size() / 4 + 1);
+  for (const std::string& known : subjects) {
+    const std::string name = absl::AsciiStrToLower(known);
+    if (EditDistance(typed, name, too_far) == too_far && name != typed + "-value" &&
+        name != typed + "-key")
+      continue;
+    return absl::NotFoundError(
+        absl::StrFormat("subject '%s' does not exist, but '%s' does. If it is meant to be a new "
+                        "subject, add --new",
+                        subject, known));
+  }
+  return absl::OkStatus();
+}
+
 absl::StatusOr<int> CheckSchema(const SchemaOptions& options, const RegistryChannel& registry,
                                 const StoredSchema& schema) {
   Q_ASSIGN_OR_RETURN(const auto conflicts, FindSchemaConflicts(registry, options.subject, schema));
   const auto latest = ReadSchemaVersion(registry, options.subject, kLatestVersion);
   if (options.is_strict || !absl::IsNotFound(latest.status())) Q_RETURN_IF_ERROR(latest.status());
   const bool exists = latest.ok();
+  if (!exists && !options.is_new) Q_RETURN_IF_ERROR(CheckIsNoTypo(options.subject, registry));
   Q_ASSIGN_OR_RETURN(const std::string level, ReadCompatibility(registry, options.subject));
   std::string text = Printable(
       exists ? absl::StrFormat("The %s schema is %s with subject '%s' at the level %s.",
@@ -315,8 +336,12 @@ void AddSchemaReaders(Command noun, const SharedSchemaOptions& options) {
 
   Command check = AddSchemaFileVerb(noun, "check", "Test a schema's compatibility with a subject",
                                     options, CheckSchema);
-  check.AddFlag("--strict", &options->is_strict,
-                "Fail if the subject does not exist, so that a misspelled name does not pass");
+  const Option strict =
+      check.AddFlag("--strict", &options->is_strict, "Fail if the subject does not exist");
+  check
+      .AddFlag("--new", &options->is_new,
+               "Accept a subject that does not exist, even if another has nearly its name")
+      .Excludes(strict);
   check.Footer(
       "The exit code is 4 if it is incompatible.\nExample:\n"
       "  quorate schema check orders-value order.avsc");

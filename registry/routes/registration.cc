@@ -161,6 +161,7 @@ Body Register(const RouteInput& in, RegistryOutcome* outcome) {
     outcome->needs_cluster_acl = true;  // All subjects share the IDs.
     Q_RETURN_IF_ERROR(PrepareImport(in, request, next, outcome));
   } else {
+    Q_RETURN_IF_ERROR(CheckConfigIsSupported(in));
     Q_RETURN_IF_ERROR(InheritContract(in, next, &request));
     Q_RETURN_IF_ERROR(CheckNextVersion(in, request, next, outcome));
   }

@@ -61,5 +61,8 @@ CompatibilityPolicy PolicyOf(const RegistryState& state, const std::string& subj
 std::string ModeOf(const RegistryState& state, const std::string& subject);
 // ERRORS: kNotPermitted in a read-only mode.
 absl::Status CheckWritable(const RouteInput& in);
+// ERRORS: kNotPermitted if a config applies that would change a new schema in Confluent's registry,
+// such as a rule that encrypts fields.
+absl::Status CheckConfigIsSupported(const RouteInput& in);
 
 }  // namespace quorate::routes

@@ -213,6 +213,22 @@ TEST_F(RoutesTest, ASubjectInheritsTheGlobalConfigUntilItHasItsOwn) {
   EXPECT_EQ(Get("/config/s"), "40408");
 }
 
+TEST_F(RoutesTest, NoSchemaIsAddedWithoutTheRulesOfAStoredConfig) {
+  const std::string known = Register("s", empty);
+  for (const std::string subject : {"", "new"}) {
+    SubjectConfig config;
+    config.unknown_members = {{"defaultRuleSet", R"({"domainRules":[{"type":"ENCRYPT"}]})"}};
+    Append(ConfigRecord(subject, config));
+    EXPECT_EQ(Register("new", "\"int\""), "42205");
+    EXPECT_EQ(Register("s", empty), known);
+    Call("DELETE", subject.empty() ? "/config" : "/config/new");
+  }
+  SubjectConfig idle;
+  idle.unknown_members = {{"validateFields", "false"}, {"defaultRuleSet", "null"}};
+  Append(ConfigRecord("", idle));
+  EXPECT_EQ(Register("new", "\"int\""), R"({"id":2})");
+}
+
 TEST_F(RoutesTest, AReadOnlySubjectStillFindsItsSchemas) {
   Register("s", empty);
   EXPECT_EQ(Get("/mode/s"), "40409");

@@ -22,6 +22,11 @@ constexpr auto kUnsupportedConfigs = std::to_array<const char*>(
     {"aliasForDeks", "compatibilityGroup", "defaultMetadata", "defaultRuleSet", "overrideMetadata",
      "overrideRuleSet", "validateFields", "validateNewSchemas", "validateRules"});
 
+// Some clients send every field that they know, with its default.
+bool HasEffect(std::string_view json) {
+  return json != "false" && json != "null" && json != "\"\"" && json != "{}";
+}
+
 template <typename Value>
 Value InheritedConfig(const RegistryState& state, const std::string& subject,
                       std::optional<Value> SubjectConfig::*field, Value otherwise) {
@@ -109,6 +114,26 @@ absl::Status CheckWritable(const RouteInput& in) {
                       in.subject.empty() ? "The registry" : "Subject '" + in.subject + "'", mode));
 }
 
+absl::Status CheckConfigIsSupported(const RouteInput& in) {
+  for (const std::string& subject : {in.subject, std::string(kAllSubjects)}) {
+    const SubjectConfig* const config = in.state.FindConfig(subject);
+    if (config == nullptr) continue;
+    for (const char* const name : kUnsupportedConfigs) {
+      const auto found = config->unknown_members.find(name);
+      if (found == config->unknown_members.end() || !HasEffect(found->second)) continue;
+      return RegistryError(
+          RegistryErrorCode::kNotPermitted,
+          absl::StrFormat(
+              "Another registry has stored the config '%s' for %s, which this one "
+              "cannot apply to a new schema. To do without it, DELETE /config%s and set "
+              "the compatibility level again",
+              name, subject.empty() ? "all subjects" : "this subject",
+              subject.empty() ? "" : "/" + subject));
+    }
+  }
+  return absl::OkStatus();
+}
+
 Body GetConfig(const RouteInput& in, RegistryOutcome*) {
   if (!in.Flag("defaultToGlobal")) {
     Q_RETURN_IF_ERROR(
@@ -149,8 +174,7 @@ Body PutConfig(const RouteInput& in, RegistryOutcome* outcome) {
     if (!config.alias.empty()) response.Text("alias", config.alias);
   }
   for (const char* const name : kUnsupportedConfigs) {
-    // Some clients send every field that they know, with its default.
-    if (const auto json = body.Raw(name); json && json != "false" && json != "\"\"") {
+    if (const auto json = body.Raw(name); json && HasEffect(*json)) {
       return RegistryError(RegistryErrorCode::kUnprocessable,
                            absl::StrFormat("The config '%s' is not supported", name));
     }

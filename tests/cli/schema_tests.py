@@ -61,6 +61,10 @@ def test_the_life_of_a_subject(shell):
     assert "not found" in shell.run("schema", "check", "o rders/1", first, "--strict", code=1)
     assert shell.run("schema", "list") == ""
     assert "as version 1" in shell.run("schema", "add", "o rders/1", first)
+    for typo in "O rders/1", "o rdres/1":
+        assert "'o rders/1' does" in shell.run("schema", "check", typo, breaking, code=1)
+    assert "nothing was compared" in shell.run("schema", "check", "o rders/2", breaking, "--new")
+    assert "nothing was compared" in shell.run("schema", "check", "payments", breaking)
     assert "already version 1" in shell.run("schema", "add", "o rders/1", "-",
                                             stdin=avro("Order", ID))
     assert "Order.tax" in shell.run("schema", "check", "o rders/1", breaking, "--strict", code=4)
