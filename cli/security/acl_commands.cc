@@ -97,21 +97,21 @@ int RemoveAcls(const AclOptions& options) {
   const auto filters = RulesToRemove(options);
   if (!filters.ok()) return ReportUsage(kWhat, filters.status());
   if (options.plan) return PlanAcls(options, {}, *filters);
+  const absl::Status closed =
+      options.force ? absl::OkStatus() : CheckOpensNothing(options.client, *filters);
+  if (!closed.ok()) return ReportRejected(kWhat, closed, options.client);
   const auto removed = RunOnce(options.client, DeleteAcls, *filters);
   if (!removed.ok()) return ReportRejected(kWhat, removed.status(), options.client);
   std::vector<Acl> known;
   for (const std::optional<Acl>& acl : *removed) {
     if (acl) known.push_back(*acl);
-    if (!acl || options.deny || acl->permission != AclPermission::kDeny) continue;
-    SayOnStderr(
-        absl::StrFormat("warning: a DENY on %s was removed too, which may give the user access",
-                        Printable(acl->name)));
   }
   if (options.client.json()) {
     PrintJson(json{{"schema", "quorate.acl.remove/1"}, {"removed", removed->size()}});
   } else {
     PrintLine(absl::StrFormat("%d removed", removed->size()));
   }
+  if (removed->empty() && !options.deny) SayOnStderr("A DENY is removed only with --deny");
   if (!known.empty()) WarnAfterRemoval(options.client, known);
   return kExitDone;
 }
@@ -179,12 +179,17 @@ void RegisterAclCommands(Command app) {
   create.Footer(
       "Examples:\n  quorate acl add billing read describe --topic orders\n"
       "  quorate acl add billing read --group billing- --prefixed");
-  auto [remove, remove_options] = add("remove", "Remove ACLs of a user", &RemoveAcls);
+  auto [remove, remove_options] =
+      add("remove", "Remove ACLs that allow a user operations", &RemoveAcls);
   remove.Add("user,--user", &remove_options->user, "The user name").Required();
   remove.Add("operation,--operation", &remove_options->operations, "Only these").TakesWords();
   AddResource(remove, remove_options.get());
   AddPlan(remove, remove_options.get());
-  remove.AddFlag("--deny", &remove_options->deny, "Only deny ACLs").OnlyTrue();
+  remove
+      .AddFlag("--deny", &remove_options->deny, "Remove deny ACLs instead, which can grant access")
+      .OnlyTrue();
+  remove.AddFlag("--force", &remove_options->force,
+                 "Remove a resource's last ACL even if that opens it to all users");
   remove.AddFlag("--prefixed", &remove_options->prefixed, "Only prefixed ACLs").OnlyTrue();
   remove.AddFlag("--exact", &remove_options->exact,
                  "Only what `acl add` adds with the same arguments");

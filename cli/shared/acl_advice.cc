@@ -12,6 +12,7 @@
 #include <tuple>
 #include <vector>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
 #include "admin/acls.h"
 #include "admin/nodes.h"
@@ -256,6 +257,20 @@ int SuggestAcls(const AclOptions& options) {
                     [&](const Remembered& all, const std::vector<Acl>& rules) {
                       return PrintSuggestions(options, all, rules);
                     });
+}
+
+absl::Status CheckOpensNothing(const ClientOptions& options,
+                               const std::vector<AclFilter>& removed) {
+  Q_ASSIGN_OR_RETURN(BlockingBrokers clients, ConnectBrokers(options));
+  const AclDefaults defaults = ReadRemembered(clients).value_or(Remembered()).defaults;
+  if (!defaults.allows_without_acl) return absl::OkStatus();
+  Q_ASSIGN_OR_RETURN(const std::vector<Acl> before, ReadAcls(clients, {}));
+  const std::optional<Acl> last = LastAclOfResource(before, Changed(before, {}, removed));
+  if (!last) return absl::OkStatus();
+  return absl::FailedPreconditionError(absl::StrFormat(
+      "%s %s would have no ACL left, and allow.everyone.if.no.acl.found=true would open it to "
+      "every user. Add another ACL for it first, or accept that with --force",
+      absl::AsciiStrToLower(std::string(NameOf(last->resource))), Printable(last->name)));
 }
 
 void WarnAfterRemoval(const ClientOptions& options, const std::vector<Acl>& removed) {

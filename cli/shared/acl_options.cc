@@ -92,14 +92,14 @@ absl::StatusOr<std::vector<AclFilter>> RulesToRemove(const AclOptions& options) 
     filter.name = resource->name;
   }
   if (options.has_host) filter.host = options.host;
-  if (options.deny) filter.permission = static_cast<int8_t>(AclPermission::kDeny);
+  filter.permission =
+      static_cast<int8_t>(options.deny ? AclPermission::kDeny : AclPermission::kAllow);
   if (options.prefixed) filter.pattern = static_cast<int8_t>(PatternType::kPrefixed);
   if (options.exact) {
     if (!resource || operations.empty())
       return absl::InvalidArgumentError("--exact needs an operation and a resource");
     filter.host = options.has_host ? options.host : std::string(kAnyName);
     if (!options.prefixed) filter.pattern = static_cast<int8_t>(PatternType::kLiteral);
-    if (!options.deny) filter.permission = static_cast<int8_t>(AclPermission::kAllow);
   }
   if (operations.empty()) return std::vector{filter};
   std::vector<AclFilter> filters;

@@ -22,6 +22,7 @@ struct AclOptions {
   bool prefixed = false;
   bool deny = false;
   bool exact = false;  // remove only what `acl add` adds with the same arguments
+  bool force = false;  // remove ACLs even if that opens a resource to all users
   bool has_host = false;
   std::string host;
   bool plan = false;  // say what it would come to, and change nothing
@@ -39,6 +40,8 @@ absl::StatusOr<std::vector<AclFilter>> RulesToRemove(const AclOptions& options);
 //
 // quorate acl suggest: the rules that are missing for what clients do.
 int SuggestAcls(const AclOptions& options);
+// ERRORS: kFailedPrecondition if removing the ACLs that fit would open a resource to all users.
+absl::Status CheckOpensNothing(const ClientOptions& options, const std::vector<AclFilter>& removed);
 // Warns of the access that remains or opens after these ACLs were removed.
 void WarnAfterRemoval(const ClientOptions& options, const std::vector<Acl>& removed);
 // Warns of the access that clients use now, and would lose by this change.

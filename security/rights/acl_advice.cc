@@ -135,6 +135,17 @@ std::set<std::string> RemovalWarnings(const std::vector<Acl>& removed,
   return warnings;
 }
 
+std::optional<Acl> LastAclOfResource(const std::vector<Acl>& before,
+                                     const std::vector<Acl>& after) {
+  const AclDefaults open{.allows_without_acl = true};
+  const Rules rules(after, open);
+  for (const Acl& acl : before) {
+    const AclDecision now = rules.Decide({"", "", "", acl.resource, acl.name, acl.operation});
+    if (now.allowed && !now.by) return acl;
+  }
+  return std::nullopt;
+}
+
 std::vector<NeededRight> LostRights(const std::vector<NeededRight>& needed,
                                     const std::vector<Acl>& before, const std::vector<Acl>& after,
                                     const AclDefaults& defaults) {

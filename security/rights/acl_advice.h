@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -53,6 +54,9 @@ std::string AdviceForDenial(const NeededRight& denied, const std::vector<Acl>& r
 std::set<std::string> RemovalWarnings(const std::vector<Acl>& removed,
                                       const std::vector<Acl>& remaining,
                                       const AclDefaults& defaults);
+
+// An ACL of `before` whose resource has none in `after`, which is a subset of it.
+std::optional<Acl> LastAclOfResource(const std::vector<Acl>& before, const std::vector<Acl>& after);
 
 // Those that `before` allows and `after` does not.
 std::vector<NeededRight> LostRights(const std::vector<NeededRight>& needed,

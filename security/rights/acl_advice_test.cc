@@ -112,5 +112,13 @@ TEST(AclAdviceTest, ARemovalThatLeavesOrWidensAccessIsNamed) {
                   "allow.everyone.if.no.acl.found=true"});
 }
 
+TEST(AclAdviceTest, TheLastAclOfAResourceIsFound) {
+  const Acl last = Rule("a", kWrite, "t");
+  const Acl other = Rule("a", kWrite, "u");
+  EXPECT_EQ(LastAclOfResource({other, last}, {other}), last);
+  for (const Acl& left : {Rule("b", kRead, "t"), Rule("b", kRead, "*")})
+    EXPECT_EQ(LastAclOfResource({left, last}, {left}), std::nullopt);
+}
+
 }  // namespace
 }  // namespace quorate

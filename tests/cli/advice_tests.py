@@ -3,7 +3,17 @@ import json
 import pathlib
 import secrets
 
-from cli.support.commands import FAILED, PLAIN, findings, last_change, on, said, save, tool
+from cli.support.commands import (
+    FAILED,
+    PLAIN,
+    findings,
+    last_change,
+    on,
+    run_as_printed,
+    said,
+    save,
+    tool,
+)
 from cli.support.groups import error_of, member, shows, start
 from cli.support.requests import ask
 from cli.support.secured import STANDARD, Secured
@@ -119,5 +129,8 @@ def test_advice_names_the_groups_on_a_topic_that_a_restore_replaces(fixture):
     create(node, "orders")
     check("warning" not in (text := said(node, "topic restore orders --dry-run")), text)
     settle(client, [member("a")], 1)
-    shows(said(node, "topic restore orders --dry-run"), "orders: billing.", "Stop them first")
-    shows(said(node, "topic restore orders"), "orders: billing.", "Stop them now")
+    for command in "topic restore orders --dry-run", "topic restore orders":
+        shows(refusal := said(node, command, code=1), "members of billing", "Stop them first")
+    shows(said(node, "topic list --deleted"), "orders")
+    run_as_printed(refusal, "--bootstrap-server", node.address)
+    shows(said(node, "topic list"), "orders-meanwhile")
