@@ -39,7 +39,7 @@ CMD ["/etc/kafka/docker/run"]
 STOPSIGNAL SIGTERM
 EXPOSE 8081/tcp 9092/tcp 9404/tcp
 VOLUME ["/var/lib/quorate"]
-LABEL org.opencontainers.image.title=Quorate org.opencontainers.image.version=0.3.0
+LABEL org.opencontainers.image.title=Quorate org.opencontainers.image.version=0.4.0
 # Test libraries wait for it, and engines would look every half a minute only.
 HEALTHCHECK --interval=1s --timeout=5s --start-period=60s --retries=3 \
     CMD ["/etc/kafka/docker/ready"]

@@ -53,14 +53,25 @@ absl::StatusOr<PartitionResults> Reassign(BrokerChannel& broker, const ReplicaTa
   return results;
 }
 
-absl::Status ElectPreferredLeaders(BrokerChannel& broker,
-                                   const std::vector<PartitionName>& partitions) {
+absl::StatusOr<PartitionResults> ElectLeaders(BrokerChannel& broker,
+                                              const std::vector<PartitionName>& partitions,
+                                              bool unclean) {
   kafka::ElectLeadersRequest request;
+  request.election_type = unclean ? 1 : 0;
   auto& topics = request.topic_partitions.emplace();
   for (const auto& [topic, partition] : partitions) {
     kafka::TopicEntry(topics, topic).partitions.push_back(partition);
   }
-  return broker.Send(request).status();
+  Q_ASSIGN_OR_RETURN(const auto response, broker.Send(request));
+  PartitionResults results;
+  for (const auto& topic : response.replica_election_results) {
+    for (const auto& one : topic.partition_result) {
+      const bool is_done =
+          kafka::ErrorFromCode(one.error_code) == kafka::KafkaError::kElectionNotNeeded;
+      results[{topic.topic, one.partition_id}] = is_done ? absl::OkStatus() : CheckAnswer(one);
+    }
+  }
+  return results;
 }
 
 ReplicaTargets PlanUndrain(const OngoingMoves& moves, int32_t broker) {

@@ -28,9 +28,11 @@ absl::StatusOr<PartitionResults> Reassign(BrokerChannel& broker, const ReplicaTa
                                           int64_t bytes_per_second = 0,
                                           bool may_change_factor = true);
 
-// Makes the first replica of each partition its leader, where that is possible.
-absl::Status ElectPreferredLeaders(BrokerChannel& broker,
-                                   const std::vector<PartitionName>& partitions);
+// Makes the first replica of each partition its leader. With `unclean`, it gives a partition
+// without a leader any live replica instead. A partition that needs no election is OK.
+absl::StatusOr<PartitionResults> ElectLeaders(BrokerChannel& broker,
+                                              const std::vector<PartitionName>& partitions,
+                                              bool unclean);
 
 // The targets that keep the replicas of `broker` where they are. Other brokers still leave. Pure.
 ReplicaTargets PlanUndrain(const OngoingMoves& moves, int32_t broker);

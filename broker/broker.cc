@@ -36,6 +36,7 @@ Broker::Broker(BrokerEnv env, BrokerOptions options)
       listeners_(env_, config_, &registry_, &security_.audit()) {
   channel_ = std::make_unique<ControllerChannel>(env_.loop, env_.rpc, env_.random, env_.controllers,
                                                  env_.leader_hint);
+  if (config_.own_controller) channel_->SetOwnController(config_.node_id, *config_.own_controller);
   admin_ = std::make_unique<AdminCalls>(env_.loop, &images_, channel_.get(), Caller());
   isr_channel_ = std::make_unique<IsrChannel>(env_.loop, channel_.get(), Caller());
   ReplicaManagerOptions replicas = options_.replicas;
@@ -160,6 +161,7 @@ BrokerRegistration Broker::MakeRegistration(BrokerEpoch previous_epoch) {
   out.incarnation = Uuid::Generate(*env_.random);
   listeners_.FillEndpoints(&out);
   out.rack = config_.rack;
+  out.has_new_address = config_.has_new_address;
   out.previous_epoch = previous_epoch;
   out.log_directory_ids = config_.log_directory_ids;
   out.metadata_seen = config_.metadata_seen;
@@ -271,6 +273,7 @@ void Broker::Publish(const ImagePtr& image, const MetadataDelta& delta) {
   images_.NoteBrokers(*image, delta.brokers);
   images_.Update(image);
   idle_settings_.OnImage(*image, delta);
+  listeners_.MaybeWakeProducers(*image, delta, &registry_.connected());
   coordinators_->groups().OnImage(*image, delta);
   coordinators_->schemas().OnImage();
   coordinators_->types().share_fetches().OnImage(delta);

@@ -10,6 +10,7 @@
 #include "base/fault_point.h"
 #include "base/status_macros.h"
 #include "broker/broker.h"
+#include "broker/handlers/connected_clients.h"
 #include "broker/quota/quota_meter.h"
 #include "metadata/config/connection_overrides.h"
 #include "metadata/quotas.h"
@@ -70,7 +71,8 @@ BrokerListeners::BrokerListeners(const BrokerEnv& env, const BrokerConfig& confi
       produce_memory_(env.loop, static_cast<size_t>(config.queued_max_request_bytes)),
       other_memory_(env.loop, kOtherMemoryBytes),
       replication_memory_(env.loop, kReplicationMemoryBytes),
-      quotas_(env.loop, {config.quota_samples, config.quota_sample}) {}
+      quotas_(env.loop, {config.quota_samples, config.quota_sample}),
+      wakeup_(env.loop, config.node_id) {}
 
 absl::Status BrokerListeners::Start() {
   QCHECK(listeners_.empty());
@@ -137,7 +139,10 @@ absl::Status BrokerListeners::Bind() {
         std::make_unique<KafkaListener>(env_.loop, env_.network, internal, memory, handler_);
     started = replication_listener_->Start();
   }
-  Q_RETURN_IF_ERROR(started);
+  if (!started.ok()) {
+    return {started.code(),
+            std::string(started.message()) + "; quorate.internal.listener sets this address"};
+  }
   replication_listener_->Serve();
   return absl::OkStatus();
 }
@@ -198,6 +203,15 @@ int32_t BrokerListeners::Disconnect(const std::string& principal, uint64_t excep
   for (const auto& listener : listeners_)
     count += listener->Disconnect(principal, except, only_count);
   return count;
+}
+
+void BrokerListeners::MaybeWakeProducers(const MetadataImage& image, const MetadataDelta& delta,
+                                         const ConnectedClients* clients) {
+  wakeup_.OnImage(image, delta, [this, clients] {
+    for (const uint64_t id : clients->Producers(&RefreshesAfterDisconnect)) {
+      for (const auto& listener : listeners_) listener->Recycle(id);
+    }
+  });
 }
 
 void BrokerListeners::Stop(Task done) {

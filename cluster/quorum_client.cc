@@ -171,10 +171,10 @@ std::vector<PolledController> PollDirectly(const std::vector<Endpoint>& controll
   return polled;
 }
 
-absl::StatusOr<std::string> TakeRestartTurn(const std::vector<Endpoint>& controllers, NodeId node,
-                                            int timeout_ms, const RpcCertificates& certificates) {
+absl::StatusOr<RestartCheck> TakeRestartTurn(const std::vector<Endpoint>& controllers, NodeId node,
+                                             int timeout_ms, const RpcCertificates& certificates) {
   Q_ASSIGN_OR_RETURN(const QuorumView view, QueryLeader(controllers, timeout_ms, certificates));
-  absl::StatusOr<std::string> waits = absl::UnavailableError("no controller is active");
+  absl::StatusOr<RestartCheck> waits = absl::UnavailableError("no controller is active");
   pb::TakeTurnRequest request;
   request.mutable_caller()->set_broker_id(kNoNode.value());
   request.set_node_id(node.value());
@@ -184,7 +184,8 @@ absl::StatusOr<std::string> TakeRestartTurn(const std::vector<Endpoint>& control
         pb::TakeTurnResponse response;
         if (!bytes.ok()) waits = bytes.status();
         if (bytes.ok() && response.ParseFromString(*bytes) && response.header().error() == 0)
-          waits = response.waits_for();
+          waits = RestartCheck{.waits_for = response.waits_for(),
+                               .costs = {response.outages().begin(), response.outages().end()}};
         return false;
       });
   return waits;

@@ -12,6 +12,7 @@
 #include "admin/quorum.h"
 #include "base/network.h"
 #include "client/blocking/cluster_access.h"
+#include "metadata/restart_check.h"
 #include "proto/rpc/grpc_rpc.h"
 #include "raft/voter_change.h"
 
@@ -65,7 +66,7 @@ absl::Status ChangeVotersByBroker(const ClusterAccess& access, const VoterChange
 // Asks the active controller for the turn to stop `node`. Returns what the node has to wait for, or
 // nothing if it has the turn. ERRORS: kUnavailable if none is active; kUnimplemented if it is of an
 // earlier version.
-absl::StatusOr<std::string> TakeRestartTurn(const std::vector<Endpoint>& controllers, NodeId node,
-                                            int timeout_ms, const RpcCertificates& certificates);
+absl::StatusOr<RestartCheck> TakeRestartTurn(const std::vector<Endpoint>& controllers, NodeId node,
+                                             int timeout_ms, const RpcCertificates& certificates);
 
 }  // namespace quorate

@@ -1,6 +1,8 @@
 // Metrics of consumer groups, and of the share partitions whose state this broker stores.
 #include <algorithm>
+#include <deque>
 #include <map>
+#include <span>
 
 #include "base/records_behind.h"
 #include "console/metric_groups.h"
@@ -9,11 +11,12 @@ namespace quorate {
 namespace {
 
 struct GroupRow {
-  std::string group;  // labels, as the next ones
-  std::string topic;
-  std::string partition;
+  const std::string* topic;  // labels; the rows of one group and topic share them
   const GroupPosition* position;
 
+  std::string partition() const {
+    return *topic + "," + Label("partition", std::to_string(position->partition.value()));
+  }
   bool knows_lag() const { return position->end != kNoOffset && position->next() != kNoOffset; }
   // Records that the group has not read. It may have read some since the end was told.
   int64_t lag() const {
@@ -25,7 +28,7 @@ struct GroupRow {
 template <typename Value>
 void WriteSums(const std::vector<GroupRow>& rows, Value value, MetricsText* out) {
   for (size_t i = 0; i < rows.size();) {
-    const std::string& topic = rows[i].topic;
+    const std::string* const topic = rows[i].topic;
     int64_t sum = 0;
     bool all = true;
     for (; i < rows.size() && rows[i].topic == topic; ++i) {
@@ -33,7 +36,7 @@ void WriteSums(const std::vector<GroupRow>& rows, Value value, MetricsText* out)
       all = all && one.has_value();
       sum += one.value_or(0);
     }
-    if (all) out->Add(topic, sum);
+    if (all) out->Add(*topic, sum);
   }
 }
 
@@ -76,11 +79,12 @@ void WriteConsumerProtocol(const std::vector<GroupReading>& groups, MetricsText*
 }
 
 // One share coordinator stores each share partition, so no other broker has the same series.
-void WriteShareState(const std::vector<GroupReading>& groups, MetricsText* out) {
+void WriteShareState(const std::vector<GroupReading>& groups, size_t room, MetricsText* out) {
   std::vector<std::pair<std::string, const GroupPosition*>> rows;
   for (const GroupReading& group : groups) {
     if (!group.is_share_state) continue;
     for (const GroupPosition& position : group.positions) {
+      if (rows.size() == room) break;
       rows.emplace_back(Label("group", group.id) + "," + Label("topic", position.topic) + "," +
                             Label("partition", std::to_string(position.partition.value())),
                         &position);
@@ -98,13 +102,31 @@ void WriteShareState(const std::vector<GroupReading>& groups, MetricsText* out) 
   }
 }
 
+void WriteLagSeconds(const std::vector<GroupRow>& rows, size_t detailed,
+                     const BehindFor& behind_for, MetricsText* out) {
+  out->Begin("quorate_consumergroup_lag_seconds", kGauge,
+             "How long ago the oldest record was written that the group has not read; at least so "
+             "long, if that was before this node began to look.");
+  std::optional<std::pair<Micros, const GroupRow*>> slowest;
+  for (size_t i = 0; i < rows.size(); ++i) {
+    const std::optional<Micros> behind =
+        rows[i].knows_lag() ? behind_for(*rows[i].position) : std::nullopt;
+    if (behind && (!slowest || *behind > slowest->first)) slowest = {*behind, &rows[i]};
+    const bool ends_topic = i + 1 == rows.size() || rows[i + 1].topic != rows[i].topic;
+    if (!slowest || (i >= detailed && !ends_topic)) continue;
+    out->AddReal(slowest->second->partition(),
+                 std::chrono::duration<double>(slowest->first).count());
+    slowest.reset();
+  }
+}
+
 }  // namespace
 
-void WriteGroups(const std::vector<GroupReading>& groups, const BehindFor& behind_for,
-                 MetricsText* out) {
+void WriteGroups(const std::vector<GroupReading>& groups, size_t detailed,
+                 const BehindFor& behind_for, MetricsText* out) {
   if (groups.empty()) return;
   WriteConsumerProtocol(groups, out);
-  WriteShareState(groups, out);
+  std::deque<std::string> topics;
   std::vector<GroupRow> rows;
   out->Begin("kafka_consumergroup_members", kGauge, "Members of the group.");
   for (const GroupReading& group : groups) {
@@ -112,16 +134,17 @@ void WriteGroups(const std::vector<GroupReading>& groups, const BehindFor& behin
     const std::string label = Label("consumergroup", group.id);
     out->Add(label, group.members);
     for (const GroupPosition& position : group.positions) {
-      const std::string topic = label + "," + Label("topic", position.topic);
-      rows.push_back({label, topic,
-                      topic + "," + Label("partition", std::to_string(position.partition.value())),
-                      &position});
+      if (&position == group.positions.data() || rows.back().position->topic != position.topic)
+        topics.push_back(label + "," + Label("topic", position.topic));
+      rows.push_back({&topics.back(), &position});
     }
   }
+  const std::span<const GroupRow> shown(rows.data(), std::min(rows.size(), detailed));
+  WriteShareState(groups, detailed - shown.size(), out);
   out->Begin("kafka_consumergroup_current_offset", kGauge, "What the group will read next.");
-  for (const GroupRow& row : rows) {
+  for (const GroupRow& row : shown) {
     if (row.position->committed != kNoOffset) {
-      out->Add(row.partition, row.position->committed.value());
+      out->Add(row.partition(), row.position->committed.value());
     }
   }
   out->Begin("kafka_consumergroup_current_offset_sum", kGauge,
@@ -133,20 +156,12 @@ void WriteGroups(const std::vector<GroupReading>& groups, const BehindFor& behin
       },
       out);
   out->Begin("kafka_consumergroup_lag", kGauge, "Records that the group has not read.");
-  for (const GroupRow& row : rows) {
-    if (row.knows_lag()) out->Add(row.partition, row.lag());
+  for (const GroupRow& row : shown) {
+    if (row.knows_lag()) out->Add(row.partition(), row.lag());
   }
   out->Begin("kafka_consumergroup_lag_sum", kGauge, "The same, of all partitions of the topic.");
   WriteSums(rows, LagOf, out);
-  out->Begin("quorate_consumergroup_lag_seconds", kGauge,
-             "How long ago the oldest record was written that the group has not read; at least so "
-             "long, if that was before this node began to look.");
-  for (const GroupRow& row : rows) {
-    if (!row.knows_lag()) continue;
-    const std::optional<Micros> behind = behind_for(*row.position);
-    if (!behind.has_value()) continue;
-    out->AddReal(row.partition, std::chrono::duration<double>(*behind).count());
-  }
+  WriteLagSeconds(rows, detailed, behind_for, out);
 }
 
 }  // namespace quorate

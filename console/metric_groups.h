@@ -51,8 +51,10 @@ void WriteBroker(const BrokerReadings& broker, MetricsText* out);
 
 // For how long a group that is at `position` has been behind.
 using BehindFor = std::function<std::optional<Micros>(const GroupPosition& position)>;
-void WriteGroups(const std::vector<GroupReading>& groups, const BehindFor& behind_for,
-                 MetricsText* out);
+// The first `detailed` offsets get series of their own. Beyond them, each group and topic has its
+// sums, and the lag in seconds of its slowest partition.
+void WriteGroups(const std::vector<GroupReading>& groups, size_t detailed,
+                 const BehindFor& behind_for, MetricsText* out);
 
 // --- process_metrics.cc ---
 

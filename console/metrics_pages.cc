@@ -10,7 +10,7 @@ void MetricsPages::AddTo(Router* router) {
   const auto add = [this, router](const char* path, bool whole) {
     router->Add(path, [this, whole](const HttpMessage&, HttpServer::Reply reply) {
       env_.reader->Read(
-          whole ? ReadingLimits{kMostReplicas, kMostPositions} : ReadingLimits(),
+          whole ? ReadingLimits{kMostReplicas, kMostSummedPositions} : ReadingLimits(),
           [this, whole, reply = std::move(reply)](const NodeReadings& readings) mutable {
             reply({.content_type = "text/plain; version=0.0.4; charset=utf-8",
                    .body = Write(readings, whole)});
@@ -61,7 +61,7 @@ std::string MetricsPages::Write(const NodeReadings& readings, bool whole) {
     if (whole) {
       NoteEnds(broker);
       WriteGroups(
-          broker.groups,
+          broker.groups, kMostPositions,
           [this, now](const GroupPosition& position) {
             return ends_.at({position.topic, position.partition}).BehindFor(position.next(), now);
           },
@@ -132,7 +132,11 @@ void MetricsPages::WriteLeftOut(const BrokerReadings& broker, MetricsText* out) 
       "quorate_metrics_left_out", kGauge,
       "Partitions and offsets of groups that are not told one by one, as there are too many.");
   out->Add(Label("kind", "partitions"), broker.replicas_left_out);
-  out->Add(Label("kind", "group_offsets"), broker.positions_left_out);
+  int64_t summed = 0;
+  for (const GroupReading& group : broker.groups) summed += std::ssize(group.positions);
+  out->Add(Label("kind", "group_offsets"),
+           broker.positions_left_out + std::max<int64_t>(summed - int64_t{kMostPositions}, 0));
+  out->Add(Label("kind", "group_offsets_in_sums"), broker.positions_left_out);
 }
 
 void MetricsPages::NoteEnds(const BrokerReadings& broker) {

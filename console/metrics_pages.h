@@ -29,6 +29,8 @@ class MetricsPages {
   // How many partitions and how many offsets of groups are told one by one.
   static constexpr size_t kMostReplicas = 10'000;
   static constexpr size_t kMostPositions = 10'000;
+  // How many offsets count towards the sums of their group and topic.
+  static constexpr size_t kMostSummedPositions = 200'000;
 
   struct Env {  // all outlive it and the routers
     NodeReader* reader = nullptr;

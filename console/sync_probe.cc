@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/printable.h"
+#include "metadata/partition_health.h"
 
 namespace quorate {
 
@@ -11,6 +12,7 @@ SyncProbe::Verdict SyncProbe::Judge(const std::vector<ReplicaReading>& replicas,
   const MetadataImage& image = *cluster_.image();
   std::set<TopicPartition> own;
   std::set<NodeId> lagging;
+  bool has_spare = true;  // each partition in `own` stays writable if another broker stops
   for (const auto& [id, trouble] : cluster_.troubled()) {
     const PartitionState& state = *image.FindPartition(id);
     if (state.leader == kNoNode) continue;
@@ -18,7 +20,10 @@ SyncProbe::Verdict SyncProbe::Judge(const std::vector<ReplicaReading>& replicas,
       const BrokerImage* const broker = image.FindBroker(node);
       if (broker == nullptr || !broker->HasDirectoryOf(state)) continue;
       lagging.insert(node);
-      if (node == cluster_.self()) own.insert(id);
+      if (node != cluster_.self()) continue;
+      own.insert(id);
+      const int32_t needed = MinInsyncReplicas(image, image.FindTopic(id.topic_id)->name, {});
+      has_spare = has_spare && std::ssize(state.isr) > std::max(needed, 1);
     }
   }
   if (own.empty()) {
@@ -37,7 +42,8 @@ SyncProbe::Verdict SyncProbe::Judge(const std::vector<ReplicaReading>& replicas,
   const std::string reason =
       absl::StrFormat("%s out of sync, such as %s/%d", Counted(std::ssize(own), "replica"),
                       image.FindTopic(first.topic_id)->name, first.partition.value());
-  if (now - lag_->advanced_at >= kPatience) return {true, reason + ", and none advances"};
+  if (has_spare && now - lag_->advanced_at >= kPatience)
+    return {true, reason + ", and none advances"};
   const bool is_last_resort = std::ranges::all_of(image.brokers(), [&](const auto& one) {
     return !one.second.IsActive() || (lagging.contains(one.first) && one.first >= cluster_.self());
   });

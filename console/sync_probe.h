@@ -5,7 +5,8 @@
 //
 // * A partition without a leader, a replica that a reassignment is adding, and one on a failed disk
 //   never count.
-// * Replicas stop counting once none of them has advanced for kPatience.
+// * Replicas stop counting once none of them has advanced for kPatience, unless another broker's
+//   restart would then block writes.
 // * If every broker lags somewhere, the one with the lowest id passes. A load balancer that follows
 //   this probe then still has a target.
 //

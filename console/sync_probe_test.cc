@@ -45,6 +45,14 @@ TEST_F(SyncProbeTest, ALaggingReplicaCountsForAsLongAsItAdvances) {
   EXPECT_FALSE(PassesWith(31));
 }
 
+TEST_F(SyncProbeTest, AStuckReplicaCountsWhileAnotherRestartWouldBlockWrites) {
+  Add({testing::TopicConfigRecord("t", "min.insync.replicas", "2"),
+       testing::IsrRecord(topic, 0, {1, 3})});
+  for (int i = 0; i < 100; ++i) EXPECT_FALSE(PassesWith(30));
+  Add({testing::TopicConfigRecord("t", "min.insync.replicas", "1")});
+  EXPECT_TRUE(PassesWith(30));
+}
+
 TEST_F(SyncProbeTest, OneBrokerPassesIfAllLag) {
   Add({testing::IsrRecord(topic, 0, {1}), testing::IsrRecord(topic, 1, {2})});
   EXPECT_FALSE(PassesWith(1));

@@ -44,11 +44,13 @@ struct ControllerConfig {
   Micros preferred_leader_interval = Millis(5000);
   // How long a broker that has just started gets none back (restart_turns.h).
   Micros leader_return_delay{0};
+  // The same after a start at another address. DNS caches of Java and Kubernetes last 30 s.
+  Micros new_address_delay = std::chrono::seconds(35);
   int32_t preferred_leaders_per_round = 1000;
   AutoBalance balance = AutoBalance::kOff;
   // After the last node of an upgrade, nothing that the version before cannot read is written for
   // so long.
-  Micros way_back = std::chrono::hours(24);
+  Micros way_back = std::chrono::days(7);
 
   int32_t default_partitions = 1;          // num.partitions
   int32_t default_replication_factor = 1;  // default.replication.factor

@@ -40,6 +40,7 @@ ControllerService::Outcome ControllerService::RegisterBroker(
     pb::RegisterBrokerResponse* response) {
   const NodeId id(request.caller().broker_id());
   const BrokerImage* old = c_.speculative().FindBroker(id);
+  const bool has_moved = old != nullptr && request.has_new_address();
   const bool alive = old != nullptr && c_.leases_.IsAlive(id, old->epoch);
   const auto on_epoch = [leases = &c_.leases_, id, response](BrokerEpoch epoch) {
     leases->Touch(id, epoch);
@@ -54,14 +55,17 @@ ControllerService::Outcome ControllerService::RegisterBroker(
   }
   Q_RETURN_IF_ERROR(registered);
   c_.reports_.ForgetTwin(id);
+  if (has_moved) c_.turns_.NoteNewAddress(id);
   return Purpose{"RegisterBroker", absl::StrFormat(cause_text::kBrokerStarted, id.value())};
 }
 
 ControllerService::Outcome ControllerService::TakeTurn(const pb::TakeTurnRequest& request,
                                                        ChangeSet* changes,
                                                        pb::TakeTurnResponse* response) {
-  response->set_waits_for(c_.turns_.Take(NodeId(request.node_id()), changes->image(),
-                                         c_.quorum_->Status(), c_.loop_->Now()));
+  const RestartCheck check = c_.turns_.Take(NodeId(request.node_id()), changes->image(),
+                                            c_.quorum_->Status(), c_.loop_->Now());
+  response->set_waits_for(check.waits_for);
+  for (const std::string& outage : check.costs) response->add_outages(outage);
   return Purpose{"TakeTurn", "", /*validate_only=*/true};
 }
 

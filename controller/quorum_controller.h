@@ -134,7 +134,7 @@ class QuorumController final : public MetadataListener, public CommitFollower {
   LogElection log_election_;
   BrokerLeases leases_;
   AwaitedBrokers awaited_;
-  RestartTurns turns_{config_.leader_return_delay};
+  RestartTurns turns_{config_.leader_return_delay, config_.new_address_delay};
 
   absl::Status failure_;
   NodeId predecessor_ = kNoNode;  // the last other node known to have led the quorum

@@ -25,7 +25,7 @@ class RestartTurnsTest : public ::testing::Test {
     turns.Observe(testing::ImageOf(records), now);
   }
   std::string Take(int node) {
-    return turns.Take(NodeId(node), testing::ImageOf(records), quorum, now);
+    return turns.Take(NodeId(node), testing::ImageOf(records), quorum, now).waits_for;
   }
 
   static constexpr Micros kDelay = Millis(30'000);
@@ -38,7 +38,7 @@ class RestartTurnsTest : public ::testing::Test {
                                       testing::PartitionRecord(topic, 0, {1, 2, 3})};
   QuorumStatus quorum;
   MonoTime now;
-  RestartTurns turns{kDelay};
+  RestartTurns turns{kDelay, 2 * kDelay};
 };
 
 TEST_F(RestartTurnsTest, TheNextNodeWaitsUntilTheFirstIsBackInSyncAndKnownToClients) {
@@ -53,6 +53,32 @@ TEST_F(RestartTurnsTest, TheNextNodeWaitsUntilTheFirstIsBackInSyncAndKnownToClie
   EXPECT_EQ(turns.JustStarted(now), std::set{NodeId(3)});
   now = now + kDelay;
   EXPECT_EQ(Take(2), "");
+}
+
+TEST_F(RestartTurnsTest, ANodeWithoutCommonPartitionsWaitsForAMinuteAtMost) {
+  EXPECT_EQ(Take(3), "");
+  Add({testing::IsrRecord(topic, 0, {1, 2}), testing::FenceRecord(3, 2, true)});
+  now = now + RestartTurns::kHold;
+  EXPECT_EQ(Take(9), "node 3 is restarting");
+  now = now + RestartTurns::kAbsence;
+  EXPECT_EQ(Take(9), "");
+}
+
+TEST_F(RestartTurnsTest, ABrokerAtANewAddressLeadsLaterAlsoIfItRestartsAgain) {
+  turns.NoteNewAddress(NodeId(3));
+  Add({testing::RegisterRecord(2, 6), testing::RegisterRecord(3, 7)});
+  Add({testing::RegisterRecord(3, 8)});
+  now = now + kDelay;
+  EXPECT_EQ(turns.JustStarted(now), std::set{NodeId(3)});
+  now = now + kDelay;
+  EXPECT_TRUE(turns.JustStarted(now).empty());
+}
+
+TEST_F(RestartTurnsTest, AnUnavoidableOutageIsReportedWithTheTurn) {
+  Add({testing::PartitionRecord(topic, 1, {2})});
+  const RestartCheck check = turns.Take(NodeId(2), testing::ImageOf(records), quorum, now);
+  EXPECT_EQ(check.waits_for, "");
+  EXPECT_EQ(check.costs, std::vector<std::string>{"clients cannot read or write t/1"});
 }
 
 TEST_F(RestartTurnsTest, AnUnusedTurnExpiresAndControllersKeepTheirMajority) {

@@ -3,10 +3,10 @@
 // UpgradeControl decides when the metadata log rises to a new level, which shuts earlier versions
 // out, and changes the features that clients see.
 //
-//   the last node is upgraded ---- way back: a day ----> the level rises
+//   the last node is upgraded --- way back: a week ----> the level rises
 //                                  a person finishes --> the level rises
 //
-// The day is counted in memory, so it begins anew with each active controller: never too early.
+// The week is counted in memory, so it begins anew with each active controller: never too early.
 //
 // Thread-compatible: owned by the controller loop.
 #pragma once

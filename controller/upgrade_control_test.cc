@@ -91,26 +91,26 @@ TEST_F(UpgradeControlTest, AClusterWithTopicsWaitsForAControllerThatIsDown) {
   EXPECT_EQ(LevelAfter(Micros(0)), 0);
 }
 
-TEST_F(UpgradeControlTest, TheLevelRisesADayAfterTheLastNode) {
+TEST_F(UpgradeControlTest, TheLevelRisesAWeekAfterTheLastNode) {
   Run(kBefore);
-  EXPECT_EQ(LevelAfter(hours(30)), kBefore);
+  EXPECT_EQ(LevelAfter(hours(200)), kBefore);
   EXPECT_EQ(Upgrade(false).way_back_ms(), -1);
   Run(MetadataLevel());
-  EXPECT_EQ(LevelAfter(hours(23)), kBefore);
+  EXPECT_EQ(LevelAfter(hours(167)), kBefore);
   EXPECT_EQ(Upgrade(false).way_back_ms(), 3'600'000);
   EXPECT_EQ(LevelAfter(hours(1)), MetadataLevel());
 }
 
-TEST_F(UpgradeControlTest, TheDayBeginsAnewWhenANodeHasGoneBackOrTheControllerChanges) {
+TEST_F(UpgradeControlTest, TheWeekBeginsAnewWhenANodeHasGoneBackOrTheControllerChanges) {
   Run(kBefore);
   Run(MetadataLevel());
   h.SetLevels({1}, kBefore);
-  LevelAfter(hours(23));
+  LevelAfter(hours(167));
   Run(MetadataLevel());
-  EXPECT_EQ(LevelAfter(hours(23)), kBefore);
+  EXPECT_EQ(LevelAfter(hours(167)), kBefore);
   h.quorum.Follow(NodeId(101), /*keep_uncommitted=*/true);
   h.quorum.Lead();
-  EXPECT_EQ(LevelAfter(hours(23)), kBefore);
+  EXPECT_EQ(LevelAfter(hours(167)), kBefore);
 }
 
 TEST_F(UpgradeControlTest, NothingNewIsWrittenUntilAPersonFinishes) {

@@ -20,9 +20,12 @@
 #include "history/metadata_past.h"
 #include "metadata/config/topic_config.h"
 #include "metadata/drains.h"
+#include "metadata/features.h"
 #include "metadata/internal_topics.h"
 #include "metadata/kinds.h"
+#include "metadata/levels.h"
 #include "metadata/partition_health.h"
+#include "proto/kafka/messages/upgrade.h"
 
 namespace quorate {
 namespace {
@@ -179,6 +182,51 @@ void LookAtTopics(const MetadataImage& image, WhyFindings* findings) {
   add(Problem::kOneRack, std::move(one_rack), {RemedyStep()});
 }
 
+// Replicated topics whose leader may be any replica, by their own config or by a default.
+void LookAtUncleanElections(const MetadataImage& image, BrokerClients& clients,
+                            WhyFindings* findings, std::vector<std::string>* missing) {
+  const std::string key = "unclean.leader.election.enable";
+  ConfigMap defaults;
+  BrokerSettings settings =
+      SettingsOfBrokers(clients, {key}).Take(missing).value_or(BrokerSettings());
+  for (const auto& [broker, value] : settings[key]) {
+    if (value == "true") defaults[key] = value;
+  }
+  std::vector<std::string> topics;
+  std::vector<std::string> by_own_config;
+  for (const auto& [id, topic] : image.topics()) {
+    const PartitionState* const first = topic.FindPartition(PartitionIndex(0));
+    const ResolvedConfig config =
+        ResolveTopicConfigKey(image, topic.name, kNoNode, defaults, *FindTopicConfigKey(key));
+    if (first == nullptr || first->Target().size() == 1 || config.value != "true") continue;
+    topics.push_back(topic.name);
+    if (config.source == ConfigSource::kTopic) by_own_config.push_back(topic.name);
+  }
+  if (topics.empty()) return;
+  std::ranges::sort(topics);
+  std::ranges::sort(by_own_config);
+  Remedies steps;
+  if (by_own_config.size() < topics.size()) steps.push_back({Remedy::kDisableUncleanDefault});
+  for (size_t i = 0; i < std::min(by_own_config.size(), kMostCommands); ++i)
+    steps.push_back({Remedy::kDisableUnclean, {{"topic", by_own_config[i]}}});
+  if (by_own_config.size() > kMostCommands)
+    steps.back().facts["more"] = by_own_config.size() - kMostCommands;
+  findings->emplace_back(Problem::kUncleanEnabled, FindingScope{.topics = std::move(topics)})
+      .remedies = std::move(steps);
+}
+
+void LookAtUpgrade(BrokerClients& clients, WhyFindings* findings,
+                   std::vector<std::string>* missing) {
+  const auto upgrade = RequestUpgrade(clients, /*finish=*/false, /*dry_run=*/false);
+  if (!upgrade.ok()) {
+    missing->push_back("the state of an upgrade: " + std::string(upgrade.status().message()));
+  } else if (upgrade->way_back_ms >= 0) {
+    findings->push_back({Problem::kUpgradeUnfinished,
+                         {},
+                         {{"last_time_ms", clients.clock().WallNow() + upgrade->way_back_ms}}});
+  }
+}
+
 // A broker that has joined later has replicas of new partitions only.
 void LookAtBalance(const MetadataImage& image, WhyFindings* findings) {
   std::map<NodeId, int64_t> counts;
@@ -311,7 +359,11 @@ absl::Status LookAtMetadata(MetadataPast* past, BrokerClients& clients,
   Q_ASSIGN_OR_RETURN(PastWalk walk, past->WalkTo(std::nullopt, RecordFocus(StatePath())));
   if (quorum) LookAtRegistrations(walk.image(), *quorum, findings);
   LookAtTopics(walk.image(), findings);
+  LookAtUncleanElections(walk.image(), clients, findings, missing);
   LookAtBalance(walk.image(), findings);
+  // Only then can an upgrade be unfinished, so a finished one costs no call to the controller.
+  if (!clients.is_kafka() && FeatureLevel(walk.image(), kMetadataLevelFeature, 0) < MetadataLevel())
+    LookAtUpgrade(clients, findings, missing);
   return LookAtRules(past, walk.image(), clients, findings, missing);
 }
 

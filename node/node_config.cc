@@ -72,6 +72,8 @@ ControllerConfig MakeControllerConfig(const ServerConfig& config, const NodeIden
   controller.cluster_id = identity.cluster_id;
   if (!config.Bool("auto.leader.rebalance.enable"))
     controller.preferred_leader_interval = Micros(0);
+  if (config.origins.contains("quorate.leader.return.delay.ms"))
+    controller.new_address_delay = controller.leader_return_delay;
   const std::string& balance = config.Text("quorate.balance");
   controller.balance = balance == "always"        ? AutoBalance::kAlways
                        : balance == "new-brokers" ? AutoBalance::kNewBrokers
@@ -91,7 +93,7 @@ void FillInternalListener(const ServerConfig& config, BrokerConfig* broker) {
   if (config.internal_listener) {
     if (!IsAnyHost(config.internal_listener->host)) return;  // followers are told the same
   } else {
-    broker->internal_port_is_default = true;
+    broker->internal_port_is_default = !IsOpenHost(broker->internal_bind.host);
   }
   broker->internal_advertised_host = known.advertised.host;
 }
@@ -175,6 +177,11 @@ void FillBroker(const ServerConfig& config, const NodeIdentity& identity, Broker
   }
   broker->authorizer = MakeAuthorizerSettings(config);
   FillInternalListener(config, broker);
+  broker->has_new_address = identity.has_new_address;
+  if (config.controller_listener) {
+    const Endpoint& bind = config.controller_listener->bind;
+    broker->own_controller = {IsAnyHost(bind.host) ? "127.0.0.1" : bind.host, bind.port};
+  }
   broker->admits_controller_consoles = AdmitsControllerConsoles(config);
   broker->internal_tls = config.node_has_certificate();
   broker->log_directory_ids = LogDirectoryIds(config, identity);

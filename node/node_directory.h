@@ -45,6 +45,7 @@ struct NodeIdentity {
   std::map<std::string, DirectoryNote> notes = {};
   std::set<std::string> hanging = {};        // log directories that the start must not write to
   std::vector<std::string> unreadable = {};  // log directories that the start has left out
+  bool has_new_address = false;              // see last_addresses.h
 };
 
 // ERRORS: kNotFound if the directory is not formatted; kDataLoss if the file is damaged, with what

@@ -80,8 +80,7 @@ constexpr FieldSetting<ControllerConfig> kController[] = {
      &ControllerConfig::default_partitions, 1, 10000},
     {"quorate.leader.return.delay.ms",
      "How long a broker that has just started gets no leadership back, and no other node its turn "
-     "to "
-     "stop. If addresses change at a restart, set it above the time for which DNS caches them.",
+     "to stop. Unless it is set, the delay is 35 s for a broker whose IP address has changed.",
      &ControllerConfig::leader_return_delay, 0, 3600000},
     {"quorate.broker.session.grace.ms",
      "How long after a broker's connection broke the controller probes whether its process has "
@@ -326,6 +325,9 @@ constexpr ConfigKey kWithoutField[] = {
     With("The id of this node's cluster. New directories get it, and the node does not start on "
          "those of another cluster.",
          Text("quorate.cluster.id")),
+    With("Where `server --format-new` records that the node has data, so that it does not format "
+         "disks that are not mounted. By default beside the settings file; empty: nowhere.",
+         Text("quorate.format.record.dir")),
     With(
         "The first voters of a dynamic quorum, id@host:port:directory-id, for directories that are "
         "formatted automatically. It also enables controller.quorum.auto.join.enable by default.",
@@ -341,8 +343,8 @@ constexpr ConfigKey kWithoutField[] = {
         "host:port of the console, with health and metrics, or https://host:port; without a value: "
         "none. If it is left out and the port is taken, the node does without.",
         Text("quorate.http.listener", "127.0.0.1:8080")),
-    With("host:port on which followers fetch; by default the first client port + 10000, or any "
-         "free one if that is taken.",
+    With("host:port on which followers fetch; by default the first client port + 10000, and on "
+         "loopback any free one if that is taken.",
          Text("quorate.internal.listener")),
     With("host:port or https://host:port of health and metrics alone, for those who ask from other "
          "machines; none by default.",

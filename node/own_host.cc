@@ -1,6 +1,5 @@
 #include "node/own_host.h"
 
-#include <arpa/inet.h>
 #include <ifaddrs.h>
 #include <limits.h>
 #include <net/if.h>
@@ -9,6 +8,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <cstring>
 #include <memory>
 
 #include "absl/strings/str_format.h"
@@ -18,28 +18,31 @@
 namespace quorate {
 namespace {
 
-// The first IPv4 address that is not of this machine alone; empty if there is none.
-std::string InterfaceAddress() {
-  ifaddrs* first = nullptr;
-  if (getifaddrs(&first) != 0) return "";
-  const std::unique_ptr<ifaddrs, void (*)(ifaddrs*)> owner(first, freeifaddrs);
-  for (const ifaddrs* at = first; at != nullptr; at = at->ifa_next) {
-    if (at->ifa_addr == nullptr || at->ifa_addr->sa_family != AF_INET) continue;
-    if ((at->ifa_flags & IFF_UP) == 0 || (at->ifa_flags & IFF_LOOPBACK) != 0) continue;
-    char text[INET_ADDRSTRLEN] = "";
-    const auto* address = reinterpret_cast<const sockaddr_in*>(at->ifa_addr);
-    if (inet_ntop(AF_INET, &address->sin_addr, text, sizeof(text)) != nullptr) return text;
-  }
-  return "";
-}
-
 OwnHost WithoutName(const std::string& why) {
-  const std::string address = InterfaceAddress();
-  if (!address.empty()) return {address, why};
+  for (const std::string& address : InterfaceAddresses()) {
+    if (address.find(':') == std::string::npos) return {address, why};
+  }
   return {"localhost", why + " and there is no network: only this machine finds it"};
 }
 
 }  // namespace
+
+std::vector<std::string> InterfaceAddresses() {
+  std::vector<std::string> addresses;
+  ifaddrs* first = nullptr;
+  if (getifaddrs(&first) != 0) return addresses;
+  const std::unique_ptr<ifaddrs, void (*)(ifaddrs*)> owner(first, freeifaddrs);
+  for (const ifaddrs* at = first; at != nullptr; at = at->ifa_next) {
+    if (at->ifa_addr == nullptr || (at->ifa_flags & IFF_UP) == 0) continue;
+    char text[NI_MAXHOST] = "";
+    if ((at->ifa_flags & IFF_LOOPBACK) == 0 &&
+        getnameinfo(at->ifa_addr, sizeof(sockaddr_in6), text, sizeof(text), nullptr, 0,
+                    NI_NUMERICHOST) == 0 &&
+        std::strchr(text, '%') == nullptr)  // not link-local
+      addresses.emplace_back(text);
+  }
+  return addresses;
+}
 
 OwnHost LookUpOwnHost() {
   char name[HOST_NAME_MAX + 1] = "";

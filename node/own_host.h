@@ -13,6 +13,9 @@
 
 namespace quorate {
 
+// The IP addresses at which other machines may reach this one.
+std::vector<std::string> InterfaceAddresses();
+
 // The machine's full name. If that does not resolve, so that nobody would find it: the address of a
 // network interface, or localhost if there is none. BLOCKS: a name lookup.
 OwnHost LookUpOwnHost();

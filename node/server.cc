@@ -39,11 +39,13 @@
 #include "node/encrypted_networks.h"
 #include "node/faults/seams.h"
 #include "node/faults/switches.h"
+#include "node/health/address_probe.h"
 #include "node/health/disk_watchdog.h"
 #include "node/health/health_socket.h"
 #include "node/health/pause_meter.h"
 #include "node/health/start_probe.h"
 #include "node/health/start_watchdog.h"
+#include "node/last_addresses.h"
 #include "node/live_view.h"
 #include "node/lone_node.h"
 #include "node/node.h"
@@ -51,6 +53,7 @@
 #include "node/node_config.h"
 #include "node/node_directory.h"
 #include "node/open_directories.h"
+#include "node/own_host.h"
 #include "node/protection.h"
 #include "node/registry_port.h"
 #include "node/sasl_startup.h"
@@ -254,10 +257,11 @@ class Server {
                                            MakeDoorSettings(config, identity.cluster_id))),
         flow_(data_.loop(), http_.loop(), &web_),
         state_stores_{RocksDbStateStores(), {&state_stores_.real, switches}},
-        tls_agreement_(
-            {http_.loop(), &http_network_, rpc_client_.get(), certificates.client_of_nodes(),
-             [&stop](const absl::Status& why) { stop.Fail(why); }},
-            config),
+        start_checks_{
+            {{http_.loop(), &http_network_, rpc_client_.get(), certificates.client_of_nodes(),
+              [&stop](const absl::Status& why) { stop.Fail(why); }},
+             config},
+            {http_.loop(), rpc_client_.get(), config}},
         ports_{ControllerPort(ControllerPortOptions(config, identity, http_.loop(),
                                                     rpc_client_.get(), &console_)),
                nullptr},
@@ -293,7 +297,8 @@ class Server {
     Q_RETURN_IF_ERROR(RunOn(data_.loop(), [this] { return node_.StartData(); }));
     return RunOn(http_.loop(), [this, &config] {
       console_.Begin();
-      tls_agreement_.Start();
+      start_checks_.tls.Start();
+      start_checks_.address.Start();
       if (config.is_broker) web_.sampler().Start();
       if (!config.registry_listener()) return absl::OkStatus();
       ports_.registry = std::make_unique<RegistryPort>(
@@ -397,7 +402,7 @@ class Server {
     seams.on_ready = [this,
                       socket = std::string(service_manager == nullptr ? "" : service_manager)] {
       http_.loop()->Post([this] {
-        tls_agreement_.Stop();
+        start_checks_.tls.Stop();
         web_.door().OnCaughtUp();
       });
       if (!socket.empty()) NotifyServiceManager(socket, "READY=1");
@@ -447,7 +452,12 @@ class Server {
     RocksDbStateStores real;
     ChaosStateStores suffering;
   } state_stores_;
-  TlsAgreement tls_agreement_;
+  // Whether this node and the controllers can reach each other.
+  struct StartChecks {
+    TlsAgreement tls;
+    AddressProbe address;
+  };
+  StartChecks start_checks_;
   struct Ports {
     ControllerPort controller;
     std::unique_ptr<RegistryPort> registry;
@@ -527,6 +537,7 @@ absl::Status RunServer(ServerConfig config, std::string_view version) {
   WarnOfOpenListeners(config);
   WarnOfNodeTlsSettings(config);
   CloseDirectories(config);
+  opened.identity.has_new_address = UpdateLastAddresses(files, config, InterfaceAddresses());
   Q_RETURN_IF_ERROR(LoadSaslCredentials(files, &config));
   Q_ASSIGN_OR_RETURN(const auto certificates,
                      NodeCertificates::Read(config, files, clock.WallNow()));

@@ -18,6 +18,7 @@
 #include "metadata/testing/records.h"
 #include "node/automatic_voters.h"
 #include "node/config/config_keys.h"
+#include "node/formatting_record.h"
 #include "node/node_config.h"
 #include "node/node_settings.h"
 #include "node/open_directories.h"
@@ -138,6 +139,7 @@ std::string NodeWith(const std::vector<std::string>& settings) {
   const ThreadCounts threads = ThreadCountsFor(*config, 1);
   out << " " << threads.stream_loops << threads.validation_threads << threads.has_writers;
   out << " " << InitialBrokersOf(*config);
+  out << FormattingRecord(*config, "").path();
   out << CheckIsOfCluster(*config, "cluster");
   return out.str();
 }
@@ -176,6 +178,7 @@ const std::map<std::string, Choice, std::less<>>& Choices() {
       {"quorate.balance", {"always"}},
       {"quorate.cluster.id", {"other"}},
       {"quorate.console.schema.registry.url", {"http://h:1"}},
+      {"quorate.format.record.dir", {"/d"}},
       {"quorate.http.listener", {"127.0.0.1:1"}},
       {"quorate.initial.brokers",
        {"1",

@@ -49,8 +49,12 @@ struct BrokerConfig {
   std::vector<BrokerListenerConfig> listeners;
   // Where the internal replication listener is (quorate.internal.listener). Port 0: any free one.
   Endpoint internal_bind;
-  // Nobody asked for that port: if it is taken, any free one does.
+  // Nobody asked for that port, and no firewall has to know it: if it is taken, any free one does.
   bool internal_port_is_default = false;
+  // Where this node's own controller listens; none without one.
+  std::optional<Endpoint> own_controller;
+  // Clients may have cached another address for this broker's host name (node/last_addresses.h).
+  bool has_new_address = false;
   // Nodes prove themselves to each other there, and encrypt.
   bool internal_tls = false;
   // A dedicated controller does not know whether a password needs a certificate here.

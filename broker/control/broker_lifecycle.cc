@@ -98,6 +98,7 @@ void BrokerLifecycle::Register() {
     out->set_noted_index(state.noted_index.value());
   }
   request.set_min_insync_replicas(registration_.min_insync_replicas);
+  request.set_has_new_address(registration_.has_new_address);
   request.set_metadata_level(MetadataLevel());
   request.set_applied_index(applied_.value());
   registering_ = channel_->CallFor<pb::RegisterBrokerResponse>(

@@ -52,6 +52,7 @@ struct BrokerRegistration {
   std::vector<BrokerListener> listeners;
   BrokerListener replication_listener;
   std::string rack;
+  bool has_new_address = false;
   BrokerEpoch previous_epoch = kNoBrokerEpoch;  // of the last run if it stopped cleanly
   std::vector<Uuid> log_directory_ids;
   // How each was found.

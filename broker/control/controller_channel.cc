@@ -63,6 +63,12 @@ ControllerCallId ControllerChannel::Call(std::string_view method, std::string re
   return id;
 }
 
+std::map<NodeId, Endpoint> ControllerChannel::Routes() const {
+  std::map<NodeId, Endpoint> routes = controllers_;
+  if (routes.contains(own_.first)) routes[own_.first] = own_.second;
+  return routes;
+}
+
 NodeId ControllerChannel::ChooseTarget(const Pending& pending) {
   if (controllers_.empty()) return kNoNode;
   NodeId hinted = hint_ ? hint_() : kNoNode;
@@ -101,7 +107,7 @@ void ControllerChannel::Attempt(ControllerCallId id) {
       std::min({pending.options.deadline - now, pending.options.attempt_timeout, kLongestAttempt});
   if (BUGGIFY("channel.time_out_early", 0.02)) timeout = std::min(timeout, Micros(Millis(3)));
   pending.rpc = client_->Call(
-      controllers_.at(pending.target), pending.method, pending.request, timeout, loop_,
+      Routes().at(pending.target), pending.method, pending.request, timeout, loop_,
       [this, id](absl::StatusOr<std::string> answer) { OnAnswer(id, std::move(answer)); });
 }
 
@@ -162,7 +168,7 @@ void ControllerChannel::Finish(ControllerCallId id, absl::StatusOr<std::string> 
 void ControllerChannel::CallEach(std::string_view method, Micros timeout, EachDone done) {
   const uint64_t id = ++last_id_;
   polls_[id] = {controllers_.size() + 1, {}, std::move(done)};
-  for (const auto& [node, endpoint] : controllers_) {
+  for (const auto& [node, endpoint] : Routes()) {
     client_->Call(endpoint, method, "", timeout, loop_,
                   [this, id, watch = guard_.watch()](absl::StatusOr<std::string> response) {
                     if (!watch.gone()) OnPolled(id, std::move(response));

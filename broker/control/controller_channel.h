@@ -94,6 +94,9 @@ class ControllerChannel {
 
   // The control endpoints of all voters.
   const std::map<NodeId, Endpoint>& controllers() const { return controllers_; }
+  // Where calls go: as controllers(), but to this node's own controller at its bound address.
+  std::map<NodeId, Endpoint> Routes() const;
+  void SetOwnController(NodeId self, const Endpoint& bound) { own_ = {self, bound}; }
   // The newest term in which an active controller has responded; 0: none has.
   Term term() const { return term_; }
   // The voters changed, or are elsewhere. Attempts under way go on.
@@ -138,6 +141,7 @@ class ControllerChannel {
   RpcClient* const client_;
   Random* const random_;
   std::map<NodeId, Endpoint> controllers_;
+  std::pair<NodeId, Endpoint> own_{kNoNode, {}};
   const LeaderHint hint_;
   std::map<ControllerCallId, Pending> pending_;
   std::map<uint64_t, Poll> polls_;

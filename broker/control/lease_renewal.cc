@@ -30,7 +30,7 @@ void LeaseRenewal::AddTo(pb::HeartbeatRequest* request) {
 }
 
 void LeaseRenewal::OnRegistered(BrokerEpoch epoch) {
-  if (keeper_) keeper_->Postpone(epoch, channel_.controllers());
+  if (keeper_) keeper_->Postpone(epoch, channel_.Routes());
 }
 
 void LeaseRenewal::OnResponse(BrokerEpoch epoch, const pb::HeartbeatResponse& response,

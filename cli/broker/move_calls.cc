@@ -81,7 +81,7 @@ std::map<int32_t, BrokerSpace> MoveCalls::Space(const OngoingMoves* moves) {
 
 absl::Status MoveCalls::ElectPreferred(const std::vector<PartitionName>& partitions) {
   Q_ASSIGN_OR_RETURN(const auto client, Connect());
-  return ElectPreferredLeaders(*client, partitions);
+  return ElectLeaders(*client, partitions, /*unclean=*/false).status();
 }
 
 }  // namespace quorate

@@ -39,16 +39,19 @@ int AwaitTurn(const TurnOptions& options) {
   const MonoTime deadline = clock.Now() + std::chrono::seconds(options.max_wait_s);
   MonoTime last_response = clock.Now();
   for (std::string said;; std::this_thread::sleep_for(kAskInterval)) {
-    const absl::StatusOr<std::string> waits =
+    const absl::StatusOr<RestartCheck> waits =
         TakeRestartTurn(ControllersIn(*config), config->node_id, kAskMs, *certificates);
-    if (waits.ok() && waits->empty()) {
+    if (waits.ok() && waits->waits_for.empty()) {
+      for (const std::string& outage : waits->costs)
+        SayOnStderr("warning: until this node is back, " + Printable(outage));
       PrintLine(absl::StrFormat("node %d may stop now", config->node_id.value()));
       return kExitDone;
     }
     if (waits.ok()) last_response = clock.Now();
     if (absl::IsUnimplemented(waits.status()) || clock.Now() - last_response > kMaxLeaderless)
       return ReportError(kNoTurn, waits.status());
-    if (waits.ok() && *waits != said) SayOnStderr("waiting: " + Printable(said = *waits));
+    if (waits.ok() && waits->waits_for != said)
+      SayOnStderr("waiting: " + Printable(said = waits->waits_for));
     if (clock.Now() >= deadline) {
       SayOnStderr(absl::StrFormat("%s within %d s", kNoTurn, options.max_wait_s));
       return kExitProblemsFound;
@@ -68,7 +71,8 @@ void RegisterTurnCommand(Command upgrade) {
       .ShowDefault();
   turn.OnRun([options] { return AwaitTurn(*options); });
   turn.Footer(
-      "Stop the node at once afterwards: the turn expires after 12 seconds.\n"
+      "Stop the node at once afterwards: the turn expires after 12 seconds. The others then wait\n"
+      "up to a minute for its return, and longer if their restart would block writes.\n"
       "Exit code: 0 it may stop, 4 the time is over, 3 no controller is active.\n"
       "Example:\n"
       "  quorate upgrade turn -c server.properties && systemctl restart quorate");

@@ -45,6 +45,7 @@ struct UpgradeOptions {
   ClientOptions client;
   int node = -1;  // -1: all
   bool wait = false;
+  bool allows_outage = false;
   bool dry_run = false;
   bool yes = false;
 };
@@ -77,6 +78,8 @@ absl::StatusOr<Restarts> LookAtRestarts(const UpgradeOptions& options) {
   if (!restarts.nodes.empty()) return restarts;
   return absl::InvalidArgumentError(absl::StrFormat("there is no node %d", options.node));
 }
+
+bool IsSafe(const RestartCheck& check) { return check.waits_for.empty() && check.costs.empty(); }
 
 // Empty if each may be restarted.
 std::string WaitsOf(const Restarts& restarts) {
@@ -149,13 +152,14 @@ void PrintRestarts(const Restarts& restarts, const ClientOptions& client) {
     out["nodes"].push_back({{"node", id.value()},
                             {"version", VersionOf(told, id)},
                             {"up", check.is_up},
-                            {"may_restart", check.waits_for.empty()},
+                            {"may_restart", IsSafe(check)},
                             {"waits_for", check.waits_for},
                             {"costs", check.costs}});
     std::string restart = !check.waits_for.empty() ? "not now: " + check.waits_for
+                          : !IsSafe(check)         ? "no, and waiting does not help"
                           : check.is_up            ? "yes"
                                                    : "yes: it is down";
-    for (const std::string& cost : check.costs) restart += "; meanwhile " + cost;
+    for (const std::string& cost : check.costs) restart += "; while it is down, " + cost;
     rows.push_back({std::to_string(id.value()), VersionNumberOf(told, id), restart});
   }
   std::vector<std::string> risks;
@@ -187,7 +191,11 @@ int CheckUpgrade(const UpgradeOptions& options) {
         restarts.ok() ? WaitsOf(*restarts) : std::string(restarts.status().message());
     if (restarts.ok() && (waits.empty() || !options.wait)) {
       PrintRestarts(*restarts, options.client);
-      return waits.empty() ? kExitDone : kExitProblemsFound;
+      if (!waits.empty()) return kExitProblemsFound;
+      const auto is_safe = [](const auto& node) { return IsSafe(node.second); };
+      if (options.allows_outage || std::ranges::all_of(restarts->nodes, is_safe)) return kExitDone;
+      SayOnStderr("A restart causes an outage. To accept that, add --allow-outage");
+      return kExitProblemsFound;
     }
     const absl::Status& why = restarts.status();
     const bool is_final = absl::IsInvalidArgument(why) || absl::IsPermissionDenied(why);
@@ -243,6 +251,8 @@ void RegisterUpgradeCommands(Command app) {
   AddClientOptions(check, &options->client);
   check.Add("node,--node", &options->node, "Only this node").Between(0, INT32_MAX);
   check.AddFlag("--wait", &options->wait, "Wait until a restart is safe");
+  check.AddFlag("--allow-outage", &options->allows_outage,
+                "Exit with 0 despite an outage that no waiting avoids, as with one replica");
   check.OnRun([options] { return CheckUpgrade(*options); });
   check.Footer(
       "VERSION compares a node's metadata level with this command's; releases of the same level\n"

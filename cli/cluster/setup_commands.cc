@@ -1,4 +1,5 @@
 // quorate storage, quorate config
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cstdio>
@@ -74,7 +75,7 @@ int ConfigCheck(const ConfigCheckOptions& options) {
 }
 
 // Refuses what a server would refuse, as nobody looks at the file that is made of the output.
-int ConfigPrint(const NodeOptions& options) {
+int ConfigPrint(const NodeOptions& options, bool shows_secrets) {
   std::vector<std::string> warnings;  // The server that reads the file says them.
   const absl::StatusOr<ServerConfig> config = BuildNodeConfig(options, &warnings);
   if (!config.ok()) return ReportError("a server would not start", config.status());
@@ -85,11 +86,16 @@ int ConfigPrint(const NodeOptions& options) {
   // The output is stored elsewhere.
   AnchorRelativePaths(options.file, &*settings);
   std::erase_if(*settings, [](const Property& one) { return one.key == kRelativePathsKey; });
+  struct stat output = {};
+  shows_secrets |= fstat(STDOUT_FILENO, &output) == 0 && S_ISREG(output.st_mode);
+  bool hides = false;
   for (Property& one : *settings) {
-    if ((IsSecretKey(one.key) || HoldsSecret(one.value)) && isatty(STDOUT_FILENO))
-      one.value = "[hidden]";
+    if (shows_secrets || !(IsSecretKey(one.key) || HoldsSecret(one.value))) continue;
+    one.value = "[hidden]";
+    hides = true;
   }
   Print(FormatProperties(*settings));
+  if (hides) SayOnStderr("Passwords are hidden; --show-secrets prints them");
   return kExitDone;
 }
 
@@ -98,9 +104,11 @@ void AddConfigPrint(Command config) {
   Command print =
       config.AddCommand("print", "Print the settings from all sources as one server.properties");
   AddNodeOptions(print, options.get());
-  print.OnRun([options] { return ConfigPrint(*options); });
+  auto shows_secrets = std::make_shared<bool>(false);
+  print.AddFlag("--show-secrets", shows_secrets.get(), "Print passwords to a pipe or terminal too");
+  print.OnRun([options, shows_secrets] { return ConfigPrint(*options, *shows_secrets); });
   print.Footer(
-      "Passwords are written to a file or a pipe, but hidden on a terminal.\n"
+      "Passwords are written to a regular file, and hidden elsewhere.\n"
       "Example:\n"
       "  KAFKA_NODE_ID=2 quorate config print --config-from-env > server.properties");
 }

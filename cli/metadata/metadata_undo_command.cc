@@ -33,6 +33,8 @@ absl::Status Undo(const UndoOptions& options) {
   Q_ASSIGN_OR_RETURN(const auto client,
                      AdminClient::Connect(options.place.client.access, timeout_ms));
   Q_RETURN_IF_ERROR(ApplyInverse(*client, inverse, /*dry_run=*/true).status());
+  for (const TopicToRestore& topic : inverse.topics_to_restore)
+    Q_RETURN_IF_ERROR(CheckNewerTopicIsUnread(options.place.client, topic.name));
   for (const std::string& line : inverse.words) PrintLine(Printable(line));
   if (!inverse.acls_to_delete.empty())
     WarnAfterRemoval(options.place.client, inverse.acls_to_delete);

@@ -377,16 +377,36 @@ void AddDelete(Command noun, const std::shared_ptr<TopicOptions>& options) {
       "  quorate topic delete orders --now --yes");
 }
 
+void AddElect(Command noun, const std::shared_ptr<TopicOptions>& options) {
+  Command elect = noun.AddCommand("elect", "Elect the preferred leaders, or force a leader, once");
+  AddClientOptions(elect, &options->client);
+  const Option topic = elect.Add("topic,--topic", &options->topic, "Only this topic");
+  elect.Add("-p,--partition", &options->partitions, "Only this partition")
+      .Between(0, INT32_MAX)
+      .Needs(topic);
+  elect.AddFlag("--unclean", &options->unclean,
+                "Elect a leader for each offline partition, although records may be lost");
+  elect.AddFlag("--dry-run", &options->dry_run, "Only list the partitions that need an election");
+  elect.AddFlag("-y,--yes", &options->yes, "Do not ask before an unclean election");
+  elect.OnRun([options] { return ElectTopicLeaders(*options); });
+  elect.Footer(
+      "No configuration changes. It also works on Apache Kafka.\n"
+      "Exit code 5: some elections failed.\n"
+      "Examples:\n  quorate topic elect\n  quorate topic elect orders --unclean --dry-run");
+}
+
 void AddRestore(Command noun, const std::shared_ptr<TopicOptions>& options) {
   Command restore = AddVerb(noun, "restore", "Restore a deleted topic with its records", options,
                             true, &RestoreTopic);
   restore.Add("--id", &options->id,
               "Topic id, if several deleted topics have this name; see topic list --deleted");
   restore.AddFlag("--dry-run", &options->dry_run, "Only check");
+  restore.AddFlag("--force", &options->force,
+                  "Restore it even if groups read a newer topic of this name");
   restore.Footer(
       "Consumer groups resume at their committed offsets. Producers can keep running: records in\n"
-      "a newer topic of the same name stay readable under another name, which is printed. Stop\n"
-      "that topic's consumers first, or they can skip records; --dry-run names their groups.\n"
+      "a newer topic of the same name stay readable under another name, which is printed. Its\n"
+      "consumers would skip restored records, so the command refuses until they have stopped.\n"
       "Example:\n  quorate topic restore orders");
 }
 
@@ -403,8 +423,10 @@ void RegisterTopicCommands(CommandLine* line) {
   AddTrim(noun, options);
   AddDelete(noun, options);
   AddRestore(noun, options);
+  AddElect(noun, options);
   RegisterTopicOffsets(noun);
-  for (const char* path : {"topic trim", "topic restore"}) line->RejectEmptyValues(path);
+  for (const char* path : {"topic trim", "topic restore", "topic elect"})
+    line->RejectEmptyValues(path);
 }
 
 }  // namespace quorate

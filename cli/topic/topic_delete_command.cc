@@ -106,10 +106,10 @@ int DeleteOne(const TopicOptions& options) {
 }
 
 // The groups whose members read the topic that has this name now, if there is one.
-absl::StatusOr<std::vector<std::string>> GroupsOnNewerTopic(const TopicOptions& options,
-                                                            Gaps* gaps) {
-  Q_ASSIGN_OR_RETURN(BlockingBrokers clients, ConnectBrokers(options.client));
-  Q_ASSIGN_OR_RETURN(const auto metadata, MetadataOf(clients, {options.topic}));
+absl::StatusOr<std::vector<std::string>> GroupsOnNewerTopic(const ClientOptions& client,
+                                                            const std::string& topic, Gaps* gaps) {
+  Q_ASSIGN_OR_RETURN(BlockingBrokers clients, ConnectBrokers(client));
+  Q_ASSIGN_OR_RETURN(const auto metadata, MetadataOf(clients, {topic}));
   std::vector<std::string> groups;
   const auto exists = [](const TopicMetadata& one) { return !one.partitions.empty(); };
   if (std::ranges::none_of(metadata.topics, exists)) return groups;
@@ -117,28 +117,31 @@ absl::StatusOr<std::vector<std::string>> GroupsOnNewerTopic(const TopicOptions& 
     // A classic group shows no assignments while it rebalances.
     const bool rebalances = !view.epochs && !view.members.empty() && view.state != "Stable";
     const auto is_read = [&](const auto& one) {
-      return one.first.first == options.topic &&
-             (rebalances || view.ReaderOf(one.first) != nullptr);
+      return one.first.first == topic && (rebalances || view.ReaderOf(one.first) != nullptr);
     };
     if (std::ranges::any_of(view.positions, is_read)) groups.push_back(view.id);
   }
   return groups;
 }
 
-void WarnOfRunningGroups(const TopicOptions& options, const std::vector<std::string>& groups,
-                         const Gaps& gaps) {
-  for (const std::string& gap : gaps)
-    SayOnStderr("warning: not checked for running consumers: " + Printable(gap));
-  if (groups.empty()) return;
-  SayOnStderr(Printable(absl::StrFormat(
-      "warning: groups with members on the newer topic %s: %s. Running classic consumers keep "
-      "their positions, and can skip restored records. %s",
-      options.topic, absl::StrJoin(groups, ", "),
-      options.dry_run ? "Stop them first"
-                      : "Stop them now, and check their offsets before you start them again")));
-}
-
 }  // namespace
+
+absl::Status CheckNewerTopicIsUnread(const ClientOptions& client, const std::string& topic) {
+  Gaps gaps;
+  Q_ASSIGN_OR_RETURN(const auto groups, GroupsOnNewerTopic(client, topic, &gaps));
+  if (groups.empty() && gaps.empty()) return absl::OkStatus();
+  const std::string why =
+      groups.empty() ? absl::StrFormat(
+                           "the consumers of the newer topic %s are not known (%s), and would skip "
+                           "restored records. Make sure that none runs, and then",
+                           topic, gaps.front())
+                     : absl::StrFormat(
+                           "the members of %s read the newer topic %s, and would skip restored "
+                           "records. Stop them first, or to accept that,",
+                           absl::StrJoin(groups, ", "), topic);
+  return absl::FailedPreconditionError(absl::StrFormat(
+      "%s run: %s", why, Suggest(client, Suggestion("topic restore {topic} --force", topic))));
+}
 
 int DeleteTopic(const TopicOptions& options) {
   // Kafka's tool deletes all topics that a pattern matches.
@@ -193,11 +196,13 @@ int RestoreTopic(const TopicOptions& options) {
     const std::string name = options.id.empty() ? "" : NameOfDeletedTopic(client, topic.id);
     if (!name.empty() && !options.topic.empty() && name != options.topic)
       return ReportUsage(what, absl::InvalidArgumentError("--id is that of topic " + name));
-    Gaps gaps;
-    const auto found = GroupsOnNewerTopic(options, &gaps);
-    if (!found.ok()) gaps.emplace_back(found.status().message());
-    const auto groups = found.value_or(std::vector<std::string>());
-    const auto displaced = RestoreTopics(client, {topic}, options.dry_run);
+    auto displaced = RestoreTopics(client, {topic}, /*dry_run=*/true);
+    if (displaced.ok() && !options.force) {
+      const absl::Status unread = CheckNewerTopicIsUnread(options.client, options.topic);
+      if (!unread.ok()) return ReportError(what, unread);
+    }
+    if (displaced.ok() && !options.dry_run)
+      displaced = RestoreTopics(client, {topic}, /*dry_run=*/false);
     if (!displaced.ok()) {
       return ReportError(what, displaced.status(),
                          Suggest(options.client, Suggestion("topic list --deleted")));
@@ -205,7 +210,6 @@ int RestoreTopic(const TopicOptions& options) {
     if (!options.client.json() && !options.kafka_output) {
       PrintLine((options.dry_run ? "Would restore topic " : "Restored topic ") + options.topic);
     }
-    WarnOfRunningGroups(options, groups, gaps);
     if (!options.dry_run) {
       const absl::Status all = RestoreDisplaced(client, *displaced, options.client);
       if (!all.ok()) return ReportError("only the older topic is back", all);
@@ -213,8 +217,7 @@ int RestoreTopic(const TopicOptions& options) {
     const bool tells = !options.client.json() && !options.kafka_output;
     PrintTopicChange(
         "quorate.topic.restore/1", options,
-        {{"newer_topic", displaced->empty() ? json() : json(displaced->front().name_now)},
-         {"running_groups", groups}});
+        {{"newer_topic", displaced->empty() ? json() : json(displaced->front().name_now)}});
     if (tells && options.id.empty()) TellNamesakes(options);
     return +kExitDone;
   });

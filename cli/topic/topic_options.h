@@ -30,6 +30,8 @@ struct TopicOptions {
   bool dry_run = false;
   bool yes = false;
   bool now = false;      // of `delete`
+  bool unclean = false;  // of `elect`
+  bool force = false;    // of `restore`
   bool deleted = false;  // of `list`
   std::string id;        // of `restore`
   std::string before;    // of `trim`: an offset or "latest"
@@ -62,6 +64,10 @@ absl::StatusOr<std::vector<std::string>> TopicsNamed(AdminClient& client,
 std::vector<std::string> RisksOf(BrokerClients& clients, const TopicOptions& options,
                                  const std::vector<ConfigEdit>& edits);
 
+// A running consumer keeps its position by topic name, so it would skip the records of a restored
+// `topic`. ERRORS: kFailedPrecondition if a group may be reading a newer topic of that name.
+absl::Status CheckNewerTopicIsUnread(const ClientOptions& client, const std::string& topic);
+
 // Restores them, and says where their records are. An error says how to do it later.
 absl::Status RestoreDisplaced(BrokerChannel& client, const std::vector<DisplacedTopic>& topics,
                               const ClientOptions& options);
@@ -70,6 +76,7 @@ absl::Status RestoreDisplaced(BrokerChannel& client, const std::vector<Displaced
 int ListTopics(const TopicOptions& options);
 int DescribeTopics(const TopicOptions& options);
 int TrimTopic(const TopicOptions& options);
+int ElectTopicLeaders(const TopicOptions& options);
 int DeleteTopic(const TopicOptions& options);
 int RestoreTopic(const TopicOptions& options);
 int ListDeletedTopics(const TopicOptions& options);

@@ -18,6 +18,7 @@
 #include "metadata/config/config_text.h"
 #include "node/config/relative_paths.h"
 #include "node/config/server_config.h"
+#include "node/formatting_record.h"
 
 namespace quorate {
 namespace {
@@ -120,6 +121,10 @@ void AddQuorum(const ClusterFacts& facts, const PlannedNode& node,
       {{kInitialControllersKey, absl::StrJoin(first_voters, ",")},
        {"controller.quorum.auto.join.enable", "true"}},
       text);
+  const auto brokers = std::ranges::count(all, false, &PlannedNode::is_controller);
+  if (brokers == 0) return;
+  AddSection("A new cluster begins only once these brokers have started without data.",
+             {{kInitialBrokersKey, std::to_string(brokers)}}, text);
 }
 
 void AddReplication(const ClusterFacts& facts, std::string* text) {
@@ -192,6 +197,8 @@ std::string SettingsOfPlannedNode(const ClusterFacts& facts, const PlannedNode& 
       "One data directory for each disk. Relative paths start at this file.",
       {{"log.dirs", absl::StrJoin(node.data_directories, ",")}, {kRelativePathsKey, "config-file"}},
       &text);
+  AddSection("The node records here that it has data, and then does not start on empty disks.",
+             {{kFormatRecordKey, "."}}, &text);
   AddListeners(facts, node, &text);
   AddQuorum(facts, node, all, &text);
   AddReplication(facts, &text);

@@ -272,7 +272,7 @@ void BrokerPages::ShowBroker(NodeId id, const WebRequest& request, HttpServer::R
       into(&parts->findings));
   pb::ReadFlow totals;
   totals.set_of_brokers(true);
-  env_->flow->Read(totals, request, into(&parts->flow));
+  env_->flow->Read(env_->visitor, totals, request, into(&parts->flow));
   env_->brokers->Run(
       [id](BrokerClients& clients) -> absl::StatusOr<BrokerDetails> {
         return ReadBrokerDetails(clients, id.value());

@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "base/event_loop.h"
+#include "broker/http_auth/door.h"
+#include "console/flow/series.h"
 #include "console/web/past_reader.h"
 
 namespace quorate {
@@ -11,9 +13,34 @@ namespace {
 
 constexpr size_t kMostBatches = 20'000;  // for one page; the next one reads on
 
+// A group's lag and rates are sums over its topics, so they are unknown to a visitor who may not
+// describe all of those.
+void HideTopics(const ConsoleDoor& door, const Visitor& visitor, const pb::ReadFlow& wanted,
+                SeenFlow* flow) {
+  for (auto& [id, group] : flow->groups) {
+    pb::Flow::Group shown;
+    for (const std::string& topic : group.topics()) {
+      if (door.Shows(visitor, AclOperation::kDescribe, ResourceType::kTopic, topic))
+        shown.add_topics(topic);
+    }
+    if (shown.topics_size() == group.topics_size()) continue;
+    shown.set_id(id);
+    shown.set_members(group.members());
+    shown.set_lag_is_partial(true);
+    shown.set_has_lost_nothing(group.has_lost_nothing());
+    shown.set_reads(kNotKnown);
+    shown.set_writes(kNotKnown);
+    group = std::move(shown);
+    if (wanted.has_of_group() && wanted.of_group() == id) {
+      flow->curves.clear();
+      flow->curves_by_broker.clear();
+    }
+  }
+}
+
 }  // namespace
 
-void FlowReader::Read(pb::ReadFlow wanted, const WebRequest& request,
+void FlowReader::Read(const Visitor& visitor, pb::ReadFlow wanted, const WebRequest& request,
                       absl::AnyInvocable<void(const SeenFlow&)> done) {
   struct Reading {
     SeenFlow flow;
@@ -36,7 +63,10 @@ void FlowReader::Read(pb::ReadFlow wanted, const WebRequest& request,
           ReadScopes(&reading->flow, [reading] { reading->Count(); });
         });
   }
-  AskBrokers(wanted, &reading->flow, [reading] { reading->Count(); });
+  AskBrokers(wanted, &reading->flow, [door = env_->door, visitor, wanted, reading] {
+    HideTopics(*door, visitor, wanted, &reading->flow);
+    reading->Count();
+  });
 }
 
 void FlowReader::AskBrokers(const pb::ReadFlow& wanted, SeenFlow* flow,

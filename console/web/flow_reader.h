@@ -33,8 +33,9 @@ class FlowReader {
   explicit FlowReader(const WebEnv* env) : env_(env) {}
 
   // `wanted` needs no slots: they are those of the hour, or with "span=day" in `request` of the
-  // day. `done` runs once.
-  void Read(pb::ReadFlow wanted, const WebRequest& request,
+  // day. `done` runs once, without the numbers of groups that read topics which are hidden from
+  // `visitor`.
+  void Read(const Visitor& visitor, pb::ReadFlow wanted, const WebRequest& request,
             absl::AnyInvocable<void(const SeenFlow&)> done);
 
  private:

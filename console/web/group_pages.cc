@@ -263,7 +263,7 @@ void GroupPages::AnswerList(const WebRequest& request, HttpServer::Reply reply) 
     if (!list.ok()) return reply(Refused("groups", list.status()));
     pb::ReadFlow wanted;
     wanted.set_groups(true);
-    env_->flow->Read(wanted, request,
+    env_->flow->Read(env_->visitor, wanted, request,
                      guard_.Wrap([this, request, gaps, list = *std::move(list),
                                   reply = std::move(reply)](const SeenFlow& flow) mutable {
                        reply(ComposeList(*env_, request, list, flow, *gaps));
@@ -285,7 +285,7 @@ void GroupPages::ShowGroup(const WebRequest& request, GroupView group, const Gap
                            reply = std::move(reply)](WhyFindings findings) mutable {
         AddFindings(revocations, &findings);
         env_->flow->Read(
-            wanted, request,
+            env_->visitor, wanted, request,
             guard_.Wrap([=, this, group = std::move(group),
                          reply = std::move(reply)](const SeenFlow& flow) mutable {
               reply(ComposeGroup(*env_, group, request.PageNumber(), flow, gaps, findings));

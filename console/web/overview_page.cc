@@ -321,7 +321,7 @@ void OverviewPage::Answer(const WebRequest& request, HttpServer::Reply reply) {
     if (std::exchange(suspects_, suspects) != suspects) env_->group_condition->Expire();
     env_->group_condition->Read(on_groups);
   };
-  env_->flow->Read(wanted, request, guard_.Wrap(on_flow));
+  env_->flow->Read(env_->visitor, wanted, request, guard_.Wrap(on_flow));
   env_->condition->Read(into(&parts->nodes));
   env_->reader->Read({}, into(&parts->readings));
   FindOut(guard_.Wrap(count));

@@ -250,7 +250,7 @@ void TopicPages::List(const WebRequest& request, HttpServer::Reply reply) {
   wanted.set_groups(true);
   wanted.set_without_lag(true);
   env_->flow->Read(
-      wanted, request,
+      env_->visitor, wanted, request,
       guard_.Wrap([this, request, reply = std::move(reply)](const SeenFlow& flow) mutable {
         reply(ComposeList(request, flow));
       }));
@@ -351,10 +351,11 @@ void TopicPages::Topic(const WebRequest& request, HttpServer::Reply reply) {
             PartitionNumbers{{}, {}, {"offsets: " + std::string(numbers.status().message())}});
         maybe_reply();
       }));
-  env_->flow->Read(wanted, request, guard_.Wrap([parts, maybe_reply](const SeenFlow& flow) {
-    parts->flow = flow;
-    maybe_reply();
-  }));
+  env_->flow->Read(env_->visitor, wanted, request,
+                   guard_.Wrap([parts, maybe_reply](const SeenFlow& flow) {
+                     parts->flow = flow;
+                     maybe_reply();
+                   }));
 }
 
 HttpResponse TopicPages::ComposeTopic(const WebRequest& request, const SeenFlow& flow,

@@ -168,3 +168,11 @@ groups:
         annotations:
           summary: "{{ $labels.consumergroup }} is {{ $value | humanizeDuration }} behind in {{ $labels.topic }}"
           runbook: docs/monitoring.md#consumerlag
+      - alert: ConsumerLagUnknown
+        expr: quorate_metrics_left_out{kind="group_offsets_in_sums"} > 0
+        for: 5m
+        labels:
+          severity: warn
+        annotations:
+          summary: "{{ $labels.instance }} reports no lag for {{ $value }} group offsets"
+          runbook: docs/monitoring.md#consumerlagunknown

@@ -98,15 +98,15 @@ constexpr RemedyPhrase kRemedyPhrases[] = {
     {Remedy::kReplaceBroker, "if it is gone: `broker replace {gone} --by {successor} --no-wait`",
      ""},
     {Remedy::kUncleanIfLost,
-     "if its records are lost: `topic alter {topic} -c unclean.leader.election.enable=true # "
+     "if its records are lost: `topic elect {topic} --unclean # "
      "continues with the remaining records[{has_more_topics:?}; the same for the other topics]`"},
     {Remedy::kUncleanAfterRescue,
      "a rescue can forget which disk is the right one; if it is this one, or if that one is lost: "
-     "`topic alter {topic} -c unclean.leader.election.enable=true # with all replicas "
+     "`topic elect {topic} --unclean # with all replicas "
      "up[{has_more_topics:?}; the same for the other topics]`"},
     {Remedy::kStartThenUnclean,
-     "[{is_alternative:?}or ]start {ids:#broker} again, and then: `topic alter {topic} -c "
-     "unclean.leader.election.enable=true # elects the most complete log[{has_more_topics:?}; the "
+     "[{is_alternative:?}or ]start {ids:#broker} again, and then: `topic elect {topic} "
+     "--unclean # elects the most complete log[{has_more_topics:?}; the "
      "same for the other topics]`"},
     {Remedy::kDrainBroker, "`broker drain {ids} # copies its replicas to other brokers`",
      "start broker {ids} again; if it is gone, move its replicas with kafka-reassign-partitions"},
@@ -143,6 +143,10 @@ constexpr RemedyPhrase kRemedyPhrases[] = {
     {Remedy::kUnsetOnBroker, "`config unset --broker {ids} {key}`"},
     {Remedy::kLowerMinIsr,
      "`topic alter {topic} -c min.insync.replicas={value}[ # and so on for {more} more]`"},
+    {Remedy::kDisableUncleanDefault,
+     "`config set --broker-defaults unclean.leader.election.enable=false`"},
+    {Remedy::kDisableUnclean,
+     "`topic alter {topic} -c unclean.leader.election.enable=false[ # and so on for {more} more]`"},
     {Remedy::kRestoreTopic, "`topic restore {topic}`"},
     {Remedy::kDeleteThrottledReplicas,
      "`topic alter {topic} --delete-config leader.replication.throttled.replicas --delete-config "

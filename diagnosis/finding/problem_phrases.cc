@@ -234,6 +234,10 @@ constexpr ProblemPhrase kProblemPhrases[] = {
      "`!quorum add-voter -c server.properties # on each new controller; three controllers tolerate "
      "the loss of one`",
      "add controllers: three tolerate the loss of one"},
+    {Problem::kUpgradeUnfinished, "upgrade-unfinished", kWas,
+     "The upgrade is finalized at {last_time_ms:time} at the earliest, and cannot be rolled back "
+     "afterwards",
+     "", "`upgrade finish # only to get the new features sooner`"},
     {Problem::kControllerRegistrationStale, "controller-registration-stale", kNext,
      "Controller {broker} is registered, but is neither a voter nor an observer",
      "Apache Kafka rejects each feature upgrade that the version in this registration does not "
@@ -313,6 +317,10 @@ constexpr ProblemPhrase kProblemPhrases[] = {
      "Writes to {topics} with acks=all fail as soon as one broker stops, because "
      "min.insync.replicas "
      "equals the replication factor",
+     "", ""},
+    {Problem::kUncleanEnabled, "unclean-elections-enabled", kNext,
+     "Two overlapping restarts can lose acknowledged records of {topics}, because "
+     "unclean.leader.election.enable is true",
      "", ""},
     {Problem::kOneRack, "one-rack", kNext,
      "Partitions of {topics} have all their replicas in one rack", "", "`rebalance`",

@@ -58,6 +58,8 @@ class ConfigBuilder {
   absl::Status FillDirectories();
   absl::StatusOr<std::optional<Endpoint>> HttpPlace(std::string_view key, bool* tls) const;
   bool IsAlone() const;
+  bool TrustsAnonymous() const;
+  absl::Status CheckNodePortsByDefault() const;
   absl::Status FillLogins(ListenerConfig* listener) const;
   absl::Status CheckNamesOfListeners();
   absl::Status CheckAuthorizer() const;

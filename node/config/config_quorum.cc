@@ -105,10 +105,17 @@ absl::Status ConfigBuilder::FillVoters() {
         config_.file, config_.node_id.value(), self->endpoint.ToString(),
         config_.controller_listener->bind.port));
   }
-  // All others know this controller by its entry.
-  if (is_voter && IsAnyHost(config_.controller_listener->advertised.host)) {
-    config_.controller_listener->advertised = self->endpoint;
+  if (!is_voter) return absl::OkStatus();
+  // All others know this controller by its entry. Through loopback they would find themselves.
+  Endpoint& advertised = config_.controller_listener->advertised;
+  const bool misleads = !IsOpenHost(advertised.host) && IsOpenHost(self->endpoint.host);
+  if (misleads && !IsAnyHost(advertised.host) && config_.voters.size() > 1) {
+    Warn(absl::StrFormat("%s: other nodes cannot reach this controller at %s, so it advertises %s",
+                         config_.Where("advertised.listeners"), advertised.ToString(),
+                         self->endpoint.ToString()));
+    advertised = self->endpoint;
   }
+  if (IsAnyHost(advertised.host)) advertised = self->endpoint;
   return absl::OkStatus();
 }
 

@@ -18,6 +18,7 @@ namespace {
 
 constexpr std::string_view kNodeKeys = "quorate.node.keystore.location";
 constexpr std::string_view kNodeAuthority = "quorate.node.truststore.location";
+constexpr std::string_view kInsecureKey = "quorate.allow.insecure.listeners";
 constexpr char kHowToTrust[] =
     "or set quorate.allow.insecure.listeners=true if the network is trusted";
 // The name is not repeated: in a malformed line it can be a password.
@@ -167,6 +168,7 @@ bool ConfigBuilder::IsAlone() const {
   const bool needs_tls =
       config_.client_listeners[config_.inter_broker_listener].security_protocol != "PLAINTEXT" ||
       config_.Text("security.inter.broker.protocol") != "PLAINTEXT" || !CheckInsecure().ok() ||
+      !CheckNodePortsByDefault().ok() ||
       (own.security_protocol != "PLAINTEXT" && IsOpenHost(own.bind.host));
   const Endpoint& first = config_.bootstrap_servers.front();
   return needs_tls && (first == own.advertised || first == own.bind ||
@@ -223,6 +225,7 @@ absl::Status ConfigBuilder::CheckCertificates() {
 // and a node without them must not be more open than its file says.
 absl::Status ConfigBuilder::CheckNodes() {
   if (config_.node_has_certificate()) return absl::OkStatus();
+  Q_RETURN_IF_ERROR(CheckNodePortsByDefault());
   const std::string what = absl::StrFormat(
       "nodes encrypt what they say to each other once each has a certificate (%s); `quorate "
       "security init` makes them",
@@ -246,8 +249,37 @@ absl::Status ConfigBuilder::CheckNodes() {
              absl::StrFormat("%s is the listener of other brokers: %s", between.name, what));
 }
 
+// Whether a client without credentials can already act as a node, as it could on Apache Kafka.
+bool ConfigBuilder::TrustsAnonymous() const {
+  if (!IsFilled("authorizer.class.name") || config_.Bool("quorate.authorizer.report.only")) {
+    return !config_.is_broker ||
+           std::ranges::any_of(config_.client_listeners, [this](const ListenerConfig& listener) {
+             return !config_.AsksWhoItIs(listener);
+           });
+  }
+  for (const absl::string_view user : absl::StrSplit(config_.Text("super.users"), ';')) {
+    if (absl::StripAsciiWhitespace(user) == "User:ANONYMOUS") return true;
+  }
+  return absl::EqualsIgnoreCase(config_.Text("allow.everyone.if.no.acl.found"), "true");
+}
+
+// The image allows insecure listeners by --default. That must not undo the protection that a user
+// has configured, because the ports between nodes check neither passwords nor ACLs.
+absl::Status ConfigBuilder::CheckNodePortsByDefault() const {
+  if (config_.Where(kInsecureKey) != "--default" || TrustsAnonymous()) return absl::OkStatus();
+  const bool serves_records = config_.is_broker && IsOpenHost(FollowersPlace(config_).host);
+  const auto& controller = config_.controller_listener;
+  if (!serves_records && !(controller && IsOpenHost(controller->bind.host)))
+    return absl::OkStatus();
+  return Bad(kNodeKeys,
+             absl::StrFormat("it is not set, so the %s port would let other machines bypass "
+                             "authentication and ACLs. Give each node a certificate (`quorate "
+                             "security init` makes them), %s",
+                             serves_records ? "replication" : "controller", kHowToTrust));
+}
+
 absl::Status ConfigBuilder::CheckInsecure() const {
-  if (config_.Bool("quorate.allow.insecure.listeners")) return absl::OkStatus();
+  if (config_.Bool(kInsecureKey)) return absl::OkStatus();
   if (config_.http_listener && IsOpenHost(config_.http_listener->host) &&
       !(config_.http_tls && config_.ConsoleAsksForLogin())) {
     return Bad(

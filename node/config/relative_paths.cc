@@ -15,7 +15,8 @@ bool ListsDirectories(std::string_view key) {
 }
 
 bool NamesOnePath(std::string_view key) {
-  return key == "metadata.log.dir" || key.ends_with("store.location");
+  return key == "metadata.log.dir" || key == "quorate.format.record.dir" ||
+         key.ends_with("store.location");
 }
 
 }  // namespace

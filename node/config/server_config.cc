@@ -215,8 +215,19 @@ Endpoint FollowersPlace(const ServerConfig& config) {
   if (config.internal_listener) return *config.internal_listener;
   constexpr int kGap = 10000;
   const int first = config.client_listeners.front().bind.port;
-  return {config.client_listeners[config.inter_broker_listener].bind.host,
-          first > 0 && first + kGap <= 65535 ? first + kGap : 0};
+  const std::string& host = config.client_listeners[config.inter_broker_listener].bind.host;
+  const auto is_own = [&config](int port) {
+    const auto has_port = [port](const ListenerConfig& one) { return one.bind.port == port; };
+    return std::ranges::any_of(config.client_listeners, has_port) ||
+           (config.controller_listener && has_port(*config.controller_listener));
+  };
+  if (first == 0) return {host, 0};
+  int port = first + kGap;
+  // Only on loopback does any port do, because firewalls have to know it.
+  if (!IsOpenHost(host)) return {host, port <= 65535 ? port : 0};
+  if (port > 65535) port = first - kGap;
+  while (is_own(port)) --port;
+  return {host, port};
 }
 
 }  // namespace quorate

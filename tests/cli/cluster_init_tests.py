@@ -1,6 +1,7 @@
 """`quorate cluster init`: several machines form a cluster by the commands that it prints."""
 import json
 import pathlib
+import re
 import shlex
 import shutil
 import signal
@@ -52,6 +53,14 @@ class Site:
     def start(self, *numbers):
         for number in numbers:
             self.machines[number].start(self.commands[number])
+
+    def replace_disk(self, number):
+        """Runs the command with which the node refuses its empty disk."""
+        machine = self.machines[number]
+        refusal = machine.run(*shlex.split(self.commands[number], comments=True))
+        assert refusal.returncode != 0, refusal.stderr
+        succeeds(machine.run(*shlex.split(re.search("`(quorate format -t .*?)`",
+                                                    refusal.stderr)[1])))
 
     def ask(self, *command):
         done = self.operator.run("quorate", *command, *self.info[-2:], "-o", "json",
@@ -159,6 +168,7 @@ def test_a_replaced_voter_votes_again_when_its_disk_returns(site):
     machine, old = site.machines[1], site.voters()[1]
     machine.kill()
     unmounted = (machine.disk / "quorate").rename(machine.disk / "unmounted")
+    site.replace_disk(1)
     site.start(1)
     eventually(lambda: site.voters().get(1, old) != old, "the empty disk does not vote", 60)
     machine.kill()
@@ -192,6 +202,50 @@ def test_a_wiped_first_controller_does_not_keep_a_second_cluster(site):
     site.start(1)
     site.wait_for(1, 2, 3)
     site.ask("topic", "describe", "kept")
+
+
+@pytest.mark.root
+def test_the_only_first_controller_waits_for_the_others_on_a_replaced_disk(site):
+    site.init(THREE[0], "--insecure")
+    site.start(1)
+    site.wait_for(1)
+    site.init(*THREE[1:], "--insecure")
+    site.start(2, 3)
+    site.wait_for(1, 2, 3)
+    site.ask("topic", "create", "kept", "-r", "3")
+    for number in (1, 2, 3):
+        site.machines[number].kill()
+    shutil.rmtree(site.machines[1].disk / "quorate")
+    site.replace_disk(1)
+    site.start(1)
+    eventually(lambda: "reaches no" in site.machines[1].log(), "it begins a new cluster")
+    site.start(2, 3)
+    site.wait_for(1, 2, 3)
+    site.ask("topic", "describe", "kept")
+
+
+@pytest.mark.root
+@pytest.mark.slow
+def test_a_broker_at_a_new_address_gets_no_leadership_while_dns_may_be_stale(site):
+    site.init(*THREE, "--insecure")
+    site.start(1, 2, 3)
+    site.wait_for(1, 2, 3)
+    site.ask("topic", "create", "t", "--replica-assignment", "3:1:2")
+    machine = site.machines[3]
+
+    def restart():
+        machine.kill()
+        site.start(3)
+        started = time.monotonic()
+        eventually(lambda: site.ask("topic", "describe", "t")["topics"][0]["partitions"][0][
+            "leader"] != 3, "it keeps the leadership")
+        eventually(lambda: site.ask("topic", "describe", "t")["topics"][0]["partitions"][0][
+            "leader"] == 3, "it does not lead again", 90, pause=0.5)
+        return time.monotonic() - started
+
+    (machine.disk / "quorate/data/.addresses").write_text("10.91.0.99\n")
+    assert restart() > 35
+    assert restart() < 30
 
 
 @pytest.mark.root
@@ -263,6 +317,8 @@ def test_dedicated_controllers_racks_and_ports_on_one_machine(fixture):
         for authority in (folder / "authority").glob("*.key"):
             check(all(authority.read_bytes() not in text for text in files_in(node).values()),
                   f"{node} has a CA's key")
+        settings = (node / "server.properties").read_text()
+        check(("quorate.initial.brokers=2" in settings) == (node.name == "node-0"), settings)
         Server([BINARY, "server", node / "server.properties", "--format-new"], f"{node}.log")
     for node in folder.glob("node-?"):
         eventually(lambda node=node: quorate("ready", str(node / "server.properties")), "not ready")

@@ -141,8 +141,10 @@ def test_a_failed_directory_costs_only_its_replicas(fixture):
 def test_upgrade_check_waits_for_the_node_before(fixture):
     cluster = filled(fixture)
     cluster.run("topic", "create", "lone", "--replica-assignment", "3")
-    said = cluster.run("upgrade", "check", "--wait")
-    check("clients cannot read or write lone/0" in said, said)
+    said = cluster.run("upgrade", "check", "--wait", code=4)
+    check("waiting does not help; while it is down, clients cannot read or write lone/0" in said,
+          said)
+    cluster.run("upgrade", "check", "3", "--allow-outage")
     cluster.nodes[1].stop()
     said = cluster.run("upgrade", "check", "2", code=4)
     check("would have 1 in sync, and needs 2" in said, said)

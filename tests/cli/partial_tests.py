@@ -15,7 +15,8 @@ COMPLETE = ("topic list --deleted", "topic offsets safe", "cluster id", "user li
             "quota list",
             "kafka-acls --list", "kafka-reassign-partitions --list", "group validate-regex a.*")
 # The output comes from the metadata or from one broker, and shows the present state.
-CURRENT = {"topic list": "lone", "topic describe lone": r"none|-1", "cluster info": r"3 .*fenced",
+CURRENT = {"topic list": "lone", "topic elect --unclean --dry-run": "lone/0",
+           "topic describe lone": r"none|-1", "cluster info": r"3 .*fenced",
            "quorum status": r"\n3 ", "metadata log": "broker 3", "metadata diff 0": "brokers/3",
            "metadata state": "lone", "metadata snapshots": "",
            "kafka-cluster list-endpoints --include-fenced-brokers": r"\n3 .* fenced"}

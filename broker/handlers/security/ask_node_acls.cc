@@ -1,6 +1,7 @@
 #include "broker/handlers/security/ask_node_acls.h"
 
 #include <algorithm>
+#include <cmath>
 #include <string>
 #include <vector>
 
@@ -61,6 +62,11 @@ class NodeAnswerFilter {
       : image_(image), access_(access) {}
 
   bool ShowsGroup(const std::string& name) const { return Shows(ResourceType::kGroup, name); }
+  bool ShowsAllTopics() const {
+    return std::ranges::all_of(image_.topics(), [this](const auto& topic) {
+      return Shows(ResourceType::kTopic, topic.second.name);
+    });
+  }
   bool ShowsTopicId(const std::string& id) const {
     const TopicImage* const topic =
         id.size() == 16 ? image_.FindTopic(Uuid::FromBytes(id)) : nullptr;
@@ -93,9 +99,15 @@ class NodeAnswerFilter {
   void Apply(pb::Flow* flow) const {
     KeepOnly(flow->mutable_topics(), [this](const auto& one) { return ShowsTopicId(one.id()); });
     KeepOnly(flow->mutable_groups(), [this](const auto& one) { return ShowsGroup(one.id()); });
-    for (auto& group : *flow->mutable_groups())
-      KeepOnly(group.mutable_topics(),
-               [this](const auto& name) { return Shows(ResourceType::kTopic, name); });
+    for (auto& group : *flow->mutable_groups()) {
+      const auto shows = [this](const auto& name) { return Shows(ResourceType::kTopic, name); };
+      if (!KeepOnly(group.mutable_topics(), shows)) continue;
+      // These are sums over all of its topics.
+      group.set_lag(0);
+      group.set_lag_is_partial(true);
+      group.set_reads(NAN);
+      group.set_writes(NAN);
+    }
   }
 
   void Apply(pb::Clients* clients) const {
@@ -158,6 +170,9 @@ absl::Status AuthorizeQuestion(const pb::NodeQuestion& question, const MetadataI
     return kafka::KafkaStatus(KafkaError::kTopicAuthorizationFailed);
   if (flow.has_of_group() && !filter.ShowsGroup(flow.of_group()))
     return kafka::KafkaStatus(KafkaError::kGroupAuthorizationFailed);
+  // A group's curve is its lag in whichever topics it has read.
+  if (flow.has_of_group() && !filter.ShowsAllTopics())
+    return kafka::KafkaStatus(KafkaError::kTopicAuthorizationFailed);
   return absl::OkStatus();
 }
 

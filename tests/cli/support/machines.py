@@ -59,7 +59,10 @@ class Machine:
         return self.node.wait(60) == code
 
     def wipe(self):
+        """As a new machine with a fresh copy of the node's directory."""
         shutil.rmtree(self.disk / "quorate")
+        for record in self.home.glob("node-*/*.formatted"):
+            record.unlink()
 
 
 def hold(setup):

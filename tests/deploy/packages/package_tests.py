@@ -254,6 +254,20 @@ def test_an_upgrade_restarts_what_runs(packages: Path) -> None:
     assert "deb-systemd-invoke stop" not in scripts["preinst"], scripts["preinst"]
 
 
+@pytest.mark.parametrize(("turn", "force", "code"),
+                         [(0, "", 0), (3, "", 0), (4, "", 1), (4, "1", 0)])
+def test_an_upgrade_waits_for_the_turn_of_a_running_node(tmp_path, turn, force, code) -> None:
+    """Stand-ins replace systemd and the node. Only a turn that does not come stops the upgrade."""
+    for name, result in ("adduser", 0), ("install", 0), ("systemctl", 0), ("quorate", turn):
+        (tmp_path / name).write_text(f"#!/bin/sh\nexit {result}\n")
+        (tmp_path / name).chmod(0o755)
+    script = (ROOT / "deploy/debian/quorate.postinst").read_text()
+    done = subprocess.run(["/bin/sh", "-c", script.replace("/run/systemd/system", "/"), "postinst",
+                           "configure", "0.3.0-1"], check=False,
+                          env={"PATH": str(tmp_path), "QUORATE_FORCE_RESTART": force})
+    assert done.returncode == code
+
+
 def test_unit(packages: Path) -> None:
     """systemd accepts the unit, and rates what it may do as safe."""
     deb, = packages.glob("*.deb")

@@ -1,0 +1,45 @@
+// node/formatting_record.h
+//
+// A disk that is not mounted looks like a new one. A node that formats its directories by itself
+// therefore keeps the record that it has done so elsewhere, by default beside its settings.
+//
+// On disk: node-ID.formatted, which holds the cluster id.
+// Calls BLOCK.
+#pragma once
+
+#include <string>
+
+#include "absl/status/status.h"
+#include "base/file_system.h"
+#include "node/config/server_config.h"
+
+namespace quorate {
+
+inline constexpr char kFormatRecordKey[] = "quorate.format.record.dir";
+
+// The record of one node. Thread-compatible.
+class FormattingRecord {
+ public:
+  // `file` has all of the node's settings; it is empty if the environment has some.
+  // `config` outlives this.
+  FormattingRecord(const ServerConfig& config, std::string file);
+
+  // Empty if the node keeps no record.
+  const std::string& path() const { return path_; }
+
+  // OK if one of the node's directories is formatted, or if it is known never to have had data.
+  // ERRORS: kFailedPrecondition, which names the commands that format the directories anyway.
+  absl::Status CheckMayFormat(FileSystem& files) const;
+  // Writes the record, unless it exists or its directory is read-only. DURABLE: when OK.
+  absl::Status Write(FileSystem& files) const;
+
+ private:
+  std::string WaysToFormat(const std::string& cluster_id) const;
+
+  const ServerConfig& config_;
+  const std::string file_;
+  std::string directory_;
+  std::string path_;
+};
+
+}  // namespace quorate
