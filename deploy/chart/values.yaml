@@ -89,6 +89,8 @@ resources:
     memory: 1Gi
   limits:
     memory: 2Gi
+# Of the chart's jobs, tests and helper that finds the zone; empty: small ones without a CPU limit.
+hookResources: {}
 
 rack:
   # Sets broker.rack to the zone of the pod's host, for which the chart creates a ClusterRole.
@@ -102,6 +104,10 @@ external:
   domain: ""
   # Clients begin here. Pod i of `nodes` gets this port + 1 + i, and of `brokers` + 11 + i.
   firstNodePort: 30092
+  # Without `security`, a LoadBalancer needs one of these: the networks that may connect, such as
+  # [10.0.0.0/8], or your word that all who can reach it are trusted.
+  sourceRanges: []
+  allowOpen: false
   annotations: {}
 
 # Who may connect. The controller and replication ports are for the release's own pods.
@@ -113,7 +119,9 @@ networkPolicy:
   monitors: []
 
 # A stopping pod waits for its turn until a minute of this is left.
-terminationGracePeriodSeconds: 180
+terminationGracePeriodSeconds: 3600
+# Pods restart without waiting for replicas that lag, even if that blocks writes.
+forceRestarts: false
 
 nodeSelector: {}
 tolerations: []
@@ -121,6 +129,7 @@ affinity: {}
 # Empty: spread over hosts, and over zones if possible.
 topologySpreadConstraints: []
 priorityClassName: ""
+# For all pods, also those of the jobs.
 podAnnotations: {}
 podLabels: {}
 serviceAccount:

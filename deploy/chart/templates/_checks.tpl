@@ -36,6 +36,13 @@
 {{- if and $values.external.enabled (not $values.external.domain) (or (include "quorate.isSecured" .) (not (include "quorate.usesNodePorts" .))) }}
 {{- fail "external.enabled needs external.domain, except for a NodePort without TLS" }}
 {{- end }}
+{{- if and $values.external.sourceRanges (include "quorate.usesNodePorts" .) }}
+{{- fail "external.sourceRanges needs a LoadBalancer; for a NodePort, use networkPolicy.clients" }}
+{{- end }}
+{{- $isLimited := or (include "quorate.isSecured" .) $values.external.sourceRanges $values.external.allowOpen }}
+{{- if and $values.external.enabled (not (include "quorate.usesNodePorts" .)) (not $isLimited) }}
+{{- fail "external.enabled would let everybody who reaches the load balancers read, write and delete all records. Set security.generate=true or external.sourceRanges, or else external.allowOpen=true for a trusted network" }}
+{{- end }}
 {{- $owned := dict "node.id" "" "broker.id" "" "process.roles" "; use dedicatedControllers" "listeners" "" "advertised.listeners" "; use external" "controller.quorum.voters" "; use nodes" "controller.quorum.bootstrap.servers" "; use nodes" "quorate.initial.controllers" "" "quorate.initial.brokers" "; use brokers" "quorate.cluster.id" "; use clusterId" }}
 {{- if gt (int ($values.storage.volumes | default 1)) 1 }}{{ $_ := set $owned "log.dirs" " for storage.volumes" }}{{ end }}
 {{- if ($values.console).enabled }}{{ $_ := set $owned "quorate.http.listener" " for console.enabled" }}{{ end }}

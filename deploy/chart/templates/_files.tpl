@@ -69,14 +69,20 @@ release: |
   brokers={{ int .Values.brokers }}
   dedicated={{ $dedicated }}
   convert={{ $convert }}
+  force_restarts={{ not (not .Values.forceRestarts) }}
   shape={{ int .Values.nodes }},{{ int .Values.brokers }},{{ $dedicated }},{{ $convert }}
 test: | {{- .Files.Get "scripts/test" | nindent 2 }}
+{{- if .Values.security.generate }}
+certify: | {{- .Files.Get "scripts/certify" | nindent 2 }}
+certified: |
+  {{- range include "quorate.pods" . | fromYamlArray }}
+  {{ include "quorate.certified" (list $ .) }}
+  {{- end }}
+{{- end }}
 {{- end }}
 
 {{- define "quorate.hookFiles" -}}
-{{- range list "hook" "certify" }}
-{{ . }}: | {{- $.Files.Get (print "scripts/" .) | nindent 2 }}
-{{- end }}
+hook: | {{- .Files.Get "scripts/hook" | nindent 2 }}
 users: |
   {{- range .Values.users }}
   {{ include "quorate.words" (list .name) }}
@@ -97,10 +103,6 @@ acls: |
 keys: |
   {{- range $key, $value := .Values.settings }}
   {{ include "quorate.words" (list $key) }}
-  {{- end }}
-certified: |
-  {{- range include "quorate.pods" . | fromYamlArray }}
-  {{ include "quorate.certified" (list $ .) }}
   {{- end }}
 topics: |
   {{- range .Values.topics }}

@@ -33,6 +33,10 @@ securityContext:
 {{- end }}
 {{- end }}
 
+{{- define "quorate.hookResources" -}}
+{{ with .Values.hookResources }}{{ toJson . }}{{ else }}{requests: {cpu: 100m, memory: 128Mi}, limits: {memory: 1Gi}}{{ end }}
+{{- end }}
+
 {{- define "quorate.field" -}}
 - name: {{ first . }}
   valueFrom: {fieldRef: {fieldPath: {{ last . | quote }}}}
@@ -149,11 +153,10 @@ securityContext:
 {{- define "quorate.scriptPod" -}}
 {{- $root := .root -}}
 metadata:
-  labels:
-    {{- include "quorate.selector" $root | nindent 4 }}
-    app.kubernetes.io/component: hook
-    # A sidecar would keep the pod from ending.
-    sidecar.istio.io/inject: "false"
+  {{- $labels := set (include "quorate.selector" $root | fromYaml) "app.kubernetes.io/component" "hook" }}
+  {{- /* A sidecar would keep the pod from ending. */}}
+  labels: {{- merge $labels ($root.Values.podLabels | default dict) (dict "sidecar.istio.io/inject" "false") | toYaml | nindent 4 }}
+  annotations: {{ $root.Values.podAnnotations | default dict | toJson }}
 spec:
   restartPolicy: Never
   terminationGracePeriodSeconds: 0
@@ -174,9 +177,7 @@ spec:
         - {name: POD_INDEX, value: "0"}
         {{- $set := include "quorate.sets" $root | fromYamlArray | first }}
         {{- include "quorate.nodeVariables" (dict "root" $root "set" (set $set "isBroker" true)) | nindent 8 }}
-      resources:
-        requests: {cpu: 100m, memory: 128Mi}
-        limits: {memory: 1Gi}
+      resources: {{ include "quorate.hookResources" $root }}
       volumeMounts:
         - {name: node, mountPath: /etc/quorate/node}
         - {name: settings, mountPath: /mnt/shared/config, readOnly: true}

@@ -32,6 +32,9 @@ spec:
   # The DNS name of a NodePort may point at any host.
   externalTrafficPolicy: {{ if and $usesNodePorts $external.domain }}Cluster{{ else }}Local{{ end }}
   publishNotReadyAddresses: true
+  {{- with $external.sourceRanges }}
+  loadBalancerSourceRanges: {{ toJson . }}
+  {{- end }}
   selector:
     statefulset.kubernetes.io/pod-name: {{ $pod.name }}
   ports:

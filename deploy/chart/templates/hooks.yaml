@@ -16,9 +16,13 @@ metadata:
     helm.sh/hook-output-log-policy: hook-failed
 {{- end }}
 
-{{- /* A service account that may create Secrets, and read and change the named ones. */}}
 {{- define "quorate.hookAccount" }}
-{{- $metadata := include "quorate.hookMetadata" (list .root .name .phases -1) }}
+{{- include "quorate.secretsAccount" (set . "metadata" (include "quorate.hookMetadata" (list .root .name .phases -1))) }}
+{{- end }}
+
+{{- /* A service account that may create Secrets, and read and change the named ones. */}}
+{{- define "quorate.secretsAccount" }}
+{{- $metadata := .metadata }}
 ---
 apiVersion: v1
 kind: ServiceAccount

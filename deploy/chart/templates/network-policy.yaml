@@ -13,21 +13,22 @@ spec:
     - from:
         - podSelector:
             matchLabels: {{- include "quorate.selector" . | nindent 14 }}
+    # By number, because the network plugin of OpenShift has no named ports.
     - ports:
         {{- range include "quorate.clientPorts" . | fromYamlArray }}
-        - port: {{ .name }}
+        - port: {{ .port }}
         {{- end }}
         {{- if .Values.external.enabled }}
-        - port: external
+        - port: 9094
         {{- end }}
         {{- if (.Values.console).enabled }}
-        - port: console
+        - port: 8080
         {{- end }}
       {{- with .Values.networkPolicy.clients }}
       from: {{- toYaml . | nindent 8 }}
       {{- end }}
     - ports:
-        - port: metrics
+        - port: 9404
       {{- with .Values.networkPolicy.monitors }}
       from: {{- toYaml . | nindent 8 }}
       {{- end }}

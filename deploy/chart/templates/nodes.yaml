@@ -62,7 +62,7 @@ projected:
 {{- $values := .Values }}
 {{- $isSecured := include "quorate.isSecured" . }}
 {{- $copiesKeys := and $isSecured (not $values.security.isolateKeys) }}
-{{- $grace := int ($values.terminationGracePeriodSeconds | default 180) }}
+{{- $grace := int ($values.terminationGracePeriodSeconds | default 3600) }}
 {{- range $set := include "quorate.sets" . | fromYamlArray }}
 {{- $own := dict "root" $ "set" $set }}
 {{- $claims := include "quorate.claims" $own | fromYamlArray }}
@@ -117,6 +117,12 @@ spec:
           labelSelector:
             matchLabels: *own
         {{- end }}
+        # The two StatefulSets avoid each other's hosts too.
+        - topologyKey: kubernetes.io/hostname
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          nodeTaintsPolicy: Honor
+          labelSelector: {{- include "quorate.nodeSelector" $ | nindent 12 }}
         {{- end }}
       {{- if or $copiesKeys ($values.rack).fromZone }}
       initContainers:
@@ -129,9 +135,7 @@ spec:
           {{- include "quorate.image" $ | nindent 10 }}
           command: [bash, -c, 'quorate kubernetes zone "$HOST_NAME" >/etc/quorate/node/zone']
           env: {{- include "quorate.field" (list "HOST_NAME" "spec.nodeName") | nindent 12 }}
-          resources:
-            requests: {cpu: 100m, memory: 64Mi}
-            limits: {memory: 128Mi}
+          resources: {{ include "quorate.hookResources" $ }}
           volumeMounts:
             - {name: node, mountPath: /etc/quorate/node}
             - {name: account, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true}
@@ -172,7 +176,9 @@ spec:
                 command:
                   - bash
                   - -c
-                  - quorate upgrade turn -c server.properties --max-wait-seconds {{ sub $grace 60 }} &>/proc/1/fd/1 || true
+                  - {{ $.Files.Get "scripts/turn" | toJson }}
+                  - turn
+                  - "{{ sub $grace 60 }}"
           # A node that recovers its logs after a crash takes its time.
           startupProbe:
             httpGet: {path: /startupz, port: metrics}
@@ -186,7 +192,11 @@ spec:
             failureThreshold: 6
           # Rollouts and evictions wait for this. Clients reach the pod at its own Service meanwhile.
           readinessProbe:
+            {{- if not $values.forceRestarts }}
             httpGet: {path: /syncz, port: metrics}
+            {{- else }}
+            httpGet: {path: /readyz, port: metrics}
+            {{- end }}
             periodSeconds: 2
             timeoutSeconds: 3
             failureThreshold: 3

@@ -7,6 +7,7 @@ metadata:
   name: {{ $name }}-test
   labels: {{ toJson $pod.metadata.labels }}
   annotations:
+    {{- with $pod.metadata.annotations }}{{ toYaml . | nindent 4 }}{{ end }}
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
     helm.sh/hook-output-log-policy: hook-failed

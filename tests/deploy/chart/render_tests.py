@@ -62,7 +62,7 @@ def test_defaults(chart: Chart) -> None:
         "PLAINTEXT://$(POD_NAME).logs.svc:9092,CONTROLLER://$(POD_NAME).logs.svc:9093"), env
     settings = manifests["ConfigMap/quorate"]["data"]["server.properties"].splitlines()
     spread = nodes["spec"]["template"]["spec"]["topologySpreadConstraints"]
-    assert [one["nodeTaintsPolicy"] for one in spread] == ["Honor", "Honor"]
+    assert [one["nodeTaintsPolicy"] for one in spread] == ["Honor"] * 3
     assert "default.replication.factor=3" in settings, settings
     [container] = nodes["spec"]["template"]["spec"]["containers"]
     for probe, path in (("startup", "/startupz"), ("liveness", "/livez"), ("readiness", "/syncz")):
@@ -73,15 +73,43 @@ def test_defaults(chart: Chart) -> None:
 
 def test_more_brokers_and_clients_outside(chart: Chart) -> None:
     manifests = chart.render("brokers=2", "external.enabled=true", "external.domain=example.org",
-                             "settings.num\\.partitions=6", "storage.className=fast")
+                             "settings.num\\.partitions=6", "storage.className=fast",
+                             "external.sourceRanges={10.0.0.0/8}")
     brokers = variables(manifests["StatefulSet/quorate-broker"])
     assert brokers["KAFKA_NODE_ID"] == "1$(POD_INDEX)", brokers
     assert brokers["KAFKA_LISTENERS"] == "PLAINTEXT://:9092,EXTERNAL://:9094", brokers
     for pod in ("quorate-0", "quorate-2", "quorate-broker-1"):
         service = manifests[f"Service/{pod}-external"]
         assert service["spec"]["selector"] == {"statefulset.kubernetes.io/pod-name": pod}
+        assert service["spec"]["loadBalancerSourceRanges"] == ["10.0.0.0/8"]
     settings = manifests["ConfigMap/quorate"]["data"]["server.properties"].splitlines()
     assert settings[-1] == "num.partitions=6", settings
+
+
+def test_an_open_load_balancer_needs_an_explicit_value(chart: Chart) -> None:
+    values = "external.enabled=true,external.domain=example.org"
+    assert "allowOpen" in chart.run("template", "q", str(CHART), "--set", values).stderr
+    assert "Service/quorate-0-external" in chart.render(values, "external.allowOpen=true")
+
+
+def test_every_job_gets_the_labels_annotations_and_resources(chart: Chart) -> None:
+    manifests = chart.render("security.generate=true", "podLabels.team=pay", "podAnnotations.a=b",
+                             "hookResources.limits.cpu=1")
+    pods = [manifests[f"Job/quorate-{name}"]["spec"]["template"]
+            for name in ("before", "after", "certify")]
+    pods += [manifests["CronJob/quorate-renew"]["spec"]["jobTemplate"]["spec"]["template"],
+             manifests["Pod/quorate-test"]]
+    for pod in pods:
+        assert pod["metadata"]["labels"]["team"] == "pay"
+        assert pod["metadata"]["annotations"]["a"] == "b"
+        assert pod["spec"]["containers"][0]["resources"] == {"limits": {"cpu": 1}}
+
+
+def test_forced_restarts_do_not_wait_for_replicas(chart: Chart) -> None:
+    manifests = chart.render("forceRestarts=true")
+    [container] = manifests["StatefulSet/quorate"]["spec"]["template"]["spec"]["containers"]
+    assert container["readinessProbe"]["httpGet"]["path"] == "/readyz"
+    assert "force_restarts=true" in manifests["ConfigMap/quorate"]["data"]["release"]
 
 
 def test_one_node(chart: Chart) -> None:
@@ -106,7 +134,7 @@ def test_protected(chart: Chart) -> None:
         assert volumes[-1]["secret"] == {"secretName": "keys", "defaultMode": 0o440}, volumes
     port = {"name": "sasl", "port": 9095, "targetPort": "sasl"}
     assert port in manifests["Service/quorate"]["spec"]["ports"]
-    assert {"port": "sasl"} in manifests["NetworkPolicy/quorate"]["spec"]["ingress"][1]["ports"]
+    assert {"port": 9095} in manifests["NetworkPolicy/quorate"]["spec"]["ingress"][1]["ports"]
 
 
 def test_a_pod_can_be_given_only_its_own_keys(chart: Chart) -> None:
@@ -149,7 +177,7 @@ def test_schema_registry(chart: Chart, security, scheme, accepts_passwords) -> N
     for service in ("quorate", "quorate-nodes"):
         ports = manifests[f"Service/{service}"]["spec"]["ports"]
         assert {"name": name, "port": 8081, "targetPort": name} in ports, ports
-    assert {"port": name} in manifests["NetworkPolicy/quorate"]["spec"]["ingress"][1]["ports"]
+    assert {"port": 8081} in manifests["NetworkPolicy/quorate"]["spec"]["ingress"][1]["ports"]
 
 
 def test_values_of_an_older_chart_give_the_same_objects(tmp_path) -> None:

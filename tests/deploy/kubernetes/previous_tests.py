@@ -4,6 +4,7 @@ import pytest
 from deploy.kubernetes.load import load
 from harness import previous_release
 from harness.kubernetes import cluster
+from harness.previous_release import VERSION_0_2
 from harness.wait import eventually
 
 pytestmark = pytest.mark.previous_release
@@ -12,22 +13,30 @@ pytestmark = pytest.mark.previous_release
 @pytest.fixture
 def old(release):
     """Returns a function that installs it, and then has the release use the new image."""
-    def install(*flags, **values):
-        cluster.load_image(previous_release.file("*-image.tar"), "quorate:previous")
+    def install(commit, **values):
+        cluster.load_image(previous_release.file("*-image.tar", commit), f"quorate:{commit}")
         image = release.values["image"]
-        done = release.attempt(*flags, chart=previous_release.file("chart"),
-                               image={"tag": "previous"}, **values)
+        done = release.attempt(chart=previous_release.file("chart", commit), image={"tag": commit},
+                               **values)
         assert done.returncode == 0, done.stderr
         release.values["image"] = image
         return done.stdout
     return install
 
 
+def test_the_last_release_upgrades_and_rolls_back(release, old):
+    old(previous_release.COMMIT, brokers=1)
+    release.await_ready()
+    with load(release):
+        release.change()
+        release.roll_back(1)
+
+
 def test_it_upgrades_rolls_back_and_scales_once_it_is_converted(release, old):
-    old(brokers=1, settings={"log.retention.ms": "604800000", "an.unknown.key": 1})
+    old(VERSION_0_2, brokers=1, settings={"log.retention.ms": "604800000", "an.unknown.key": 1})
     release.await_ready()
     with load(release, with_java=True):
-        assert "image.tag" in release.refusal(image={"tag": "previous"})
+        assert "image.tag" in release.refusal(image={"tag": VERSION_0_2})
         assert "quorum.convert" in release.refusal(nodes=5)
         release.change()
         upgraded = release.values
@@ -56,9 +65,9 @@ def test_it_upgrades_rolls_back_and_scales_once_it_is_converted(release, old):
 
 
 def test_its_secret_keeps_working_and_restarts_outlast_the_dns_cache(release, old, tmp_path):
-    notes = old(security={"secret": "keys"})
+    notes = old(VERSION_0_2, security={"secret": "keys"})
     commands = notes[notes.index("  quorate security init"):notes.index("Keep the folder")]
-    (tmp_path / "quorate").symlink_to(previous_release.file("quorate"))
+    (tmp_path / "quorate").symlink_to(previous_release.file("quorate", VERSION_0_2))
     cluster.run("bash", "-ec", f"cd {tmp_path}; PATH=$PWD:$PATH\n{commands}")
     release.await_ready()
     release.bootstrap = f"quorate.{release.namespace}.svc:9092"

@@ -156,3 +156,23 @@ def test_a_new_external_domain_is_advertised(release):
     for domain in "old.test", "new.test":
         release.change(nodes=1, external={"enabled": True, "type": "NodePort", "domain": domain})
         assert f"quorate-0.{domain}:30093" in release.inside("cat", "server.properties").stdout
+
+
+def test_generated_certificates_are_renewed_after_a_year(release):
+    def certificate():
+        return release.inside("cat", "/etc/quorate/security/node-0.server.pem").stdout
+
+    def renew(name):
+        release.kubectl("create", "job", name, "--from=cronjob/quorate-renew")
+        release.kubectl("wait", "--for=condition=Complete", f"job/{name}", "--timeout=120s")
+        return release.kubectl("get", "secret", "quorate-security", "-o", "jsonpath={.data}")
+
+    release.change(nodes=1, security={"generate": True}, settings={"broker.rack": "own"})
+    assert release.ask("cluster", "info")["brokers"][0]["rack"] == "own"
+    old = certificate()
+    assert renew("first") == renew("second")
+    release.kubectl("patch", "secret", "quorate-security", "-p", '{"stringData": {"issued": "1"}}')
+    renew("third")
+    eventually(lambda: certificate() != old, "the pod keeps its certificate", 180, pause=2)
+    release.quorate("topic", "list")
+    assert release.restarts() == 0

@@ -1,22 +1,26 @@
 # shellcheck shell=bash disable=SC2154  # kube sets the variables.
 # Unpacks the programs of a cluster below $tools. No package is installed, and no service starts.
 
+download_tools() {
+  apt-get update -q
+  apt-get install -y -q --download-only --reinstall --no-install-recommends \
+    -o Dir::Cache::archives="$tools/debs" containerd runc containernetworking-plugins iptables \
+    conntrack busybox-static bash-static
+  for deb in "$tools"/debs/*.deb; do dpkg -x "$deb" "$tools/debian"; done
+  rm -r "$tools/debs"
+  micromamba create -y -q -r "$tools/mamba" -p "$tools/conda" -c conda-forge \
+    "kubernetes-server=$version" "kubernetes-node=$version" "kubernetes-client=$version" \
+    kubernetes-helm etcd coredns
+  rm -rf "$tools/mamba"
+}
+
 install_tools() {
   [ ! -e "$tools/ready" ] || return 0
   mkdir -p "$tools/debs/partial" "$tools/debian" "$tools/bin"
   say "installing into $tools"
-  {
-    apt-get update -q
-    apt-get install -y -q --download-only --reinstall --no-install-recommends \
-      -o Dir::Cache::archives="$tools/debs" containerd runc containernetworking-plugins iptables \
-      conntrack busybox-static bash-static
-    for deb in "$tools"/debs/*.deb; do dpkg -x "$deb" "$tools/debian"; done
-    rm -r "$tools/debs"
-    micromamba create -y -q -r "$tools/mamba" -p "$tools/conda" -c conda-forge \
-      "kubernetes-server=$version" "kubernetes-node=$version" "kubernetes-client=$version" \
-      kubernetes-helm etcd coredns
-    rm -rf "$tools/mamba"
-  } >"$home/install.log" 2>&1 || { tail "$home/install.log" >&2; fail "installation failed"; }
+  # In a condition, or before ||, `set -e` would not apply to the function's commands.
+  download_tools >"$home/install.log" 2>&1 &
+  wait $! || { tail "$home/install.log" >&2; fail "installation failed"; }
   for name in ip{,6}tables{,-save,-restore}; do
     ln -sf "$tools/debian/usr/sbin/xtables-nft-multi" "$tools/bin/$name"
   done
