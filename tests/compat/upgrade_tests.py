@@ -161,7 +161,7 @@ def stored(node):
 
 
 def test_keyed_load_creates_no_wal_in_an_upgrade_and_its_rollback(fixture):
-    old, power = str(previous_release.file("quorate")), PowerSupply()
+    old, power = str(previous_release.file("quorate", previous_release.VERSION_0_2)), PowerSupply()
     cluster = Brokers(fixture, binary=old, env=power.env)
     with KeyedLoad(cluster.servers).running() as load:
         for binary in (BINARY, old):
@@ -171,7 +171,7 @@ def test_keyed_load_creates_no_wal_in_an_upgrade_and_its_rollback(fixture):
 
 def test_a_power_cut_after_finalizing_loses_nothing(fixture):
     """The old version would ignore the WAL, so it must refuse the directory."""
-    old, power = str(previous_release.file("quorate")), PowerSupply()
+    old, power = str(previous_release.file("quorate", previous_release.VERSION_0_2)), PowerSupply()
     cluster = Brokers(fixture, binary=old, env=power.env)
     nodes = list(cluster.nodes.values())
     with KeyedLoad(cluster.servers).running() as load:

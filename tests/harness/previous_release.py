@@ -1,4 +1,5 @@
 """The last release, built from this repository's history and then cached."""
+import functools
 import os
 import pathlib
 import shutil
@@ -7,13 +8,15 @@ import tempfile
 from harness.command import ROOT
 from harness.installer import cached, online
 
-COMMIT = "bdd75046"
+COMMIT = "79be3b3f"
+# Version 0.2.0 has a lower metadata level, and its chart a static quorum.
+VERSION_0_2 = "bdd75046"
 
 
-def _build(directory):
+def _build(commit, directory):
     with tempfile.TemporaryDirectory(prefix="quorate-release-") as checkout:
         online("git", "clone", "--shared", "--no-checkout", ROOT, checkout)
-        online("git", "checkout", COMMIT, cwd=checkout)
+        online("git", "checkout", commit, cwd=checkout)
         online("bazel/setup", cwd=checkout)
         try:
             online("bazel", "build", "--config=release", "//cli:quorate", cwd=checkout)
@@ -24,12 +27,12 @@ def _build(directory):
             online("bazel", "clean", "--expunge", cwd=checkout)
 
 
-def file(pattern):
+def file(pattern, commit=COMMIT):
     """Returns its binary `quorate`, `*.deb`, `*-image.tar` or `chart`.
 
     $QUORATE_OLD replaces the binary.
     """
-    if pattern == "quorate" and os.environ.get("QUORATE_OLD"):
+    if pattern == "quorate" and commit == COMMIT and os.environ.get("QUORATE_OLD"):
         return pathlib.Path(os.environ["QUORATE_OLD"])
-    [path] = cached(f"packages-{COMMIT}", _build).glob(pattern)
+    [path] = cached(f"packages-{commit}", functools.partial(_build, commit)).glob(pattern)
     return path

@@ -77,6 +77,8 @@ class Reader:
             yield from self.schemas()
             yield from self.found("group describe workers -o json", r'"lag": ?(\d+)',
                                   "share group workers: lag ['{}']")
+        if number >= 6:
+            yield digest(self.records("r-wal"), "r-wal")
 
     def schemas(self):
         for subject in ("r-avro-value", "r-proto-value", "r-json-value"):
@@ -95,7 +97,8 @@ def unpack(fixture, name):
 
 
 @pytest.mark.parametrize(("kind", "number"),
-                         [*(("format", number) for number in range(1, 6)), ("unclean", 5)])
+                         [*(("format", number) for number in range(1, 7)),
+                          ("unclean", 5), ("unclean", 6)])
 def test_a_released_format_opens_whole(fixture, monkeypatch, kind, number):
     env = unpack(fixture, f"{kind}-{number}.tar.zst")
     monkeypatch.chdir(fixture.directory)
@@ -106,7 +109,7 @@ def test_a_released_format_opens_whole(fixture, monkeypatch, kind, number):
     assert list(found) == (HERE / f"{kind}-{number}.txt").read_text().splitlines()
 
 
-@pytest.mark.parametrize("number", [4, 5])
+@pytest.mark.parametrize("number", [4, 5, 6])
 def test_a_released_backup_is_restored_whole(fixture, number):
     env, node = unpack(fixture, f"backup-{number}.tar.zst"), fixture.node(cluster=None)
     run([BINARY, "format", "-c", node.config, "--from", f"{fixture.directory}/backup",
