@@ -273,7 +273,6 @@ void Broker::Publish(const ImagePtr& image, const MetadataDelta& delta) {
   images_.NoteBrokers(*image, delta.brokers);
   images_.Update(image);
   idle_settings_.OnImage(*image, delta);
-  listeners_.MaybeWakeProducers(*image, delta, &registry_.connected());
   coordinators_->groups().OnImage(*image, delta);
   coordinators_->schemas().OnImage();
   coordinators_->types().share_fetches().OnImage(delta);

@@ -10,7 +10,6 @@
 #include "base/fault_point.h"
 #include "base/status_macros.h"
 #include "broker/broker.h"
-#include "broker/handlers/connected_clients.h"
 #include "broker/quota/quota_meter.h"
 #include "metadata/config/connection_overrides.h"
 #include "metadata/quotas.h"
@@ -71,8 +70,7 @@ BrokerListeners::BrokerListeners(const BrokerEnv& env, const BrokerConfig& confi
       produce_memory_(env.loop, static_cast<size_t>(config.queued_max_request_bytes)),
       other_memory_(env.loop, kOtherMemoryBytes),
       replication_memory_(env.loop, kReplicationMemoryBytes),
-      quotas_(env.loop, {config.quota_samples, config.quota_sample}),
-      wakeup_(env.loop, config.node_id) {}
+      quotas_(env.loop, {config.quota_samples, config.quota_sample}) {}
 
 absl::Status BrokerListeners::Start() {
   QCHECK(listeners_.empty());
@@ -203,15 +201,6 @@ int32_t BrokerListeners::Disconnect(const std::string& principal, uint64_t excep
   for (const auto& listener : listeners_)
     count += listener->Disconnect(principal, except, only_count);
   return count;
-}
-
-void BrokerListeners::MaybeWakeProducers(const MetadataImage& image, const MetadataDelta& delta,
-                                         const ConnectedClients* clients) {
-  wakeup_.OnImage(image, delta, [this, clients] {
-    for (const uint64_t id : clients->Producers(&RefreshesAfterDisconnect)) {
-      for (const auto& listener : listeners_) listener->Recycle(id);
-    }
-  });
 }
 
 void BrokerListeners::Stop(Task done) {

@@ -14,13 +14,11 @@
 #include "broker/control/broker_config.h"
 #include "broker/control/broker_lifecycle.h"
 #include "broker/net/kafka_listener.h"
-#include "broker/producer_wakeup.h"
 #include "broker/quota/client_quotas.h"
 #include "broker/readings/broker_readings.h"
 
 namespace quorate {
 
-class ConnectedClients;
 struct BrokerEnv;
 
 // All Kafka listeners of one broker.
@@ -42,9 +40,6 @@ class BrokerListeners {
   ClientQuotas& quotas() { return quotas_; }
   // As KafkaListener::Disconnect, for all client listeners.
   int32_t Disconnect(const std::string& principal, uint64_t except, bool only_count);
-  // See ProducerWakeup. `clients` outlives this.
-  void MaybeWakeProducers(const MetadataImage& image, const MetadataDelta& delta,
-                          const ConnectedClients* clients);
   // As KafkaListener::Stop, for all listeners. REQUIRES: Start succeeded.
   void Stop(Task done);
 
@@ -72,7 +67,6 @@ class BrokerListeners {
   ClientQuotas quotas_;
   std::vector<std::unique_ptr<KafkaListener>> listeners_;  // in the order of config_.listeners
   std::unique_ptr<KafkaListener> replication_listener_;
-  ProducerWakeup wakeup_;
 };
 
 }  // namespace quorate

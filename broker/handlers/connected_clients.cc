@@ -57,15 +57,6 @@ void ConnectedClients::OnLibrary(uint64_t connection, const std::string& name,
   found->second.library = name.substr(0, kMostText) + " " + version.substr(0, kMostText);
 }
 
-std::vector<uint64_t> ConnectedClients::Producers(bool (*matches)(std::string_view library)) const {
-  std::vector<uint64_t> ids;
-  for (const auto& [id, entry] : connections_) {
-    if (entry.writes && matches(entry.library)) ids.push_back(id);
-  }
-  std::ranges::sort(ids);
-  return ids;
-}
-
 void ConnectedClients::OnTopic(uint64_t connection, const Uuid& topic) {
   const auto found = connections_.find(connection);
   if (found == connections_.end()) return;

@@ -60,9 +60,6 @@ class ConnectedClients {
   StuckClients& stuck() { return stuck_; }
   FetchPositions& positions() { return positions_; }
 
-  // The connections that have produced, and whose library `matches`.
-  std::vector<uint64_t> Producers(bool (*matches)(std::string_view library)) const;
-
   void Tell(MonoTime now, pb::Clients* out) const;
   // The positions in `topics`, which maps ids to names.
   void DescribePositions(const std::map<Uuid, std::string>& topics, MonoTime now,

@@ -187,7 +187,6 @@ void KafkaConnection::Complete(uint64_t sequence, std::vector<OutPiece> reply) {
   if (closed_) return;
   auto self = shared_from_this();
   FAILPOINT("net.before_answer");
-  has_unanswered_ |= reply.empty();
   if (!open_.Complete(sequence, std::move(reply), *stream_)) return;
   unsent_seen_ = std::max(unsent_seen_, stream_->unsent_bytes());
   if (closed_) return;
@@ -250,15 +249,9 @@ void KafkaConnection::FinishWork() {
   MaybeFinishDrain();
 }
 
-void KafkaConnection::Recycle() {
-  if (has_unanswered_ || draining_) return;
-  recycles_ = true;
-  FinishWork();
-}
-
 void KafkaConnection::MaybeFinishDrain() {
-  if (lingers_ || !draining_ || !open_.empty() || stream_->unsent_bytes() > 0) return;
-  recycles_ ? Drain() : Close(absl::OkStatus());
+  if (lingers_) return;
+  if (draining_ && open_.empty() && stream_->unsent_bytes() == 0) Close(absl::OkStatus());
 }
 
 void KafkaConnection::Close(const absl::Status& why) {

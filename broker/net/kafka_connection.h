@@ -70,10 +70,6 @@ class KafkaConnection final : public Connection::Handler,
 
   // Takes no further request; closes when all outstanding ones are answered and sent.
   void FinishWork();
-  // Makes the client connect again, without a lost or repeated record: takes no further request,
-  // and closes once the client had time to read all responses. Does nothing if the client has
-  // sent requests that get no response (acks=0), because it would not repeat the unread ones.
-  void Recycle();
   // Ends a quota's pause early.
   void Unmute();
   bool is_muted() const { return mute_.timer != TimerId::kNone; }
@@ -153,9 +149,7 @@ class KafkaConnection final : public Connection::Handler,
   bool input_ended_ = false;
   bool closed_ = false;
   bool draining_ = false;
-  bool lingers_ = false;         // it closes by itself, not with the last answer
-  bool recycles_ = false;        // it lingers after the last answer
-  bool has_unanswered_ = false;  // a request has ended without a response
+  bool lingers_ = false;  // it closes by itself, not with the last answer
   bool paused_ = false;
   bool pumping_ = false;
   RequestMemory* waiting_for_ = nullptr;  // to have room

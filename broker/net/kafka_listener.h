@@ -81,10 +81,6 @@ class KafkaListener {
 
   // Ends one connection now; nothing happens if it is gone.
   void CloseConnection(uint64_t id, const absl::Status& why);
-  // See KafkaConnection::Recycle; nothing happens if it is gone.
-  void Recycle(uint64_t id) {
-    if (const auto it = connections_.find(id); it != connections_.end()) it->second->Recycle();
-  }
   // Closes the connections of `principal`, but not that with the id `except`; returns their number.
   int32_t Disconnect(const std::string& principal, uint64_t except, bool only_count);
 

@@ -118,34 +118,6 @@ TEST_F(KafkaListenerTest, AConnectionCanEndBehindAnAnswer) {
   EXPECT_EQ(handler.requests.size(), 1u);
 }
 
-TEST_F(KafkaListenerTest, ARecycledConnectionClosesSomeTimeAfterItsLastAnswer) {
-  StartListener();
-  auto client = Connect();
-  client.Write(Produce("1"));
-  loop.RunPosted();
-  listener->Recycle(handler.last->id);
-  client.Write(Produce("2"));
-  loop.Advance(std::chrono::seconds(5));
-  handler.requests[0].Answer("a");
-  loop.RunPosted();
-  EXPECT_EQ(client.stream->from_server, Frame("a"));
-  EXPECT_FALSE(client.stream->server_closed);
-  loop.Advance(std::chrono::seconds(1));
-  EXPECT_TRUE(client.stream->server_closed);
-  EXPECT_EQ(handler.requests.size(), 1u);
-}
-
-TEST_F(KafkaListenerTest, AProducerWithoutAcknowledgementsIsNotRecycled) {
-  StartListener();
-  auto client = Connect();
-  client.Write(Produce("1"));
-  loop.RunPosted();
-  handler.requests[0].responder.NoReply();
-  listener->Recycle(handler.last->id);
-  loop.Advance(std::chrono::seconds(5));
-  EXPECT_FALSE(client.stream->server_closed);
-}
-
 TEST_F(KafkaListenerTest, ConnectionsWaitUntilTheListenerServes) {
   serve_at_once = false;
   StartListener();
