@@ -3,7 +3,8 @@
 namespace quorate {
 
 Endpoint PeerAddresses::Of(NodeId node) const {
-  if (node == config_.node_id && !config_.endpoint.host.empty()) return config_.endpoint;
+  if (node == config_.node_id && !config_.endpoint.host.empty() && !distrusts_own_address_)
+    return config_.endpoint;
   if (node < kNoNode) {
     const auto position = static_cast<size_t>(kNoNode.value() - node.value() - 1);
     return position < config_.bootstrap_servers.size() ? config_.bootstrap_servers[position]

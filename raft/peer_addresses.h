@@ -29,6 +29,10 @@ class PeerAddresses {
   // its followers. Node ids below 0 and endpoints without a host are ignored.
   void Learn(NodeId leader, Term term, const Endpoint& endpoint);
 
+  // A leader has not found this node at its configured address. From now on, its address is the
+  // one in the voter set, which may still work.
+  void DistrustOwnAddress() { distrusts_own_address_ = true; }
+
   // The known addresses of the voters and the leader.
   std::map<NodeId, Endpoint> OfQuorum() const;
 
@@ -40,6 +44,7 @@ class PeerAddresses {
   const RaftConfig& config_;
   const raft::RaftCore& core_;
   std::map<NodeId, Learned> learned_;  // of recent leaders
+  bool distrusts_own_address_ = false;
 };
 
 }  // namespace quorate

@@ -303,6 +303,28 @@ TEST_F(Voters, AVoterThatMovedPutsItsAddressRightItself) {
       std::chrono::seconds(20)));
 }
 
+TEST_F(Voters, AWrongAddressDoesNotReplaceOneThatWorks) {
+  Begin(3, 0);
+  const int wrong = cluster->leader() == 3 ? 2 : 3;
+  cluster->Kill(wrong);
+  cluster->node(wrong).advertised = Endpoint{"nowhere", 7777};
+  ASSERT_TRUE(cluster->Start(wrong).ok());
+  bool has_led = false;
+  for (int round = 0; round < 20 && !has_led; ++round) {
+    cluster->world.RunFor(std::chrono::seconds(5));
+    const int leader = cluster->WaitForLeader();
+    has_led = leader == wrong;
+    EXPECT_EQ(cluster->raft(leader).core().voters().Find(NodeId(wrong))->endpoint,
+              cluster->node(wrong).endpoint);
+    ASSERT_TRUE(cluster->Propose(leader, {"x"}).ok());
+    ASSERT_TRUE(cluster->WaitForAll());
+    cluster->Kill(leader);
+    cluster->WaitForLeader();
+    ASSERT_TRUE(cluster->Start(leader).ok());
+  }
+  EXPECT_TRUE(has_led);
+}
+
 TEST_F(Voters, OfTheConfigurationCannotBeChangedBeforeTheUpgrade) {  // kraft.version 0 and 1
   cluster.emplace(3, 0);
   cluster->StartAll();

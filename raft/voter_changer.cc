@@ -12,6 +12,7 @@
 #include "base/status_macros.h"
 #include "proto/quorate/raft.pb.h"
 #include "raft/core/voter_binding.h"
+#include "raft/raft_methods.h"
 
 namespace quorate {
 namespace {
@@ -49,10 +50,30 @@ void VoterChanger::Answer(std::unique_ptr<RpcCall> call) {
   absl::StatusOr<VoterChange> change = FromProto(request);
   if (!change.ok()) return call->Fail(change.status());
   auto shared = std::shared_ptr<RpcCall>(std::move(call));
-  Change(*std::move(change), [shared](const absl::Status& status) {
+  const auto reply = [shared](const absl::Status& status) {
     if (!status.ok()) return shared->Fail(status);
     shared->Reply(pb::ChangeVotersResponse().SerializeAsString());
-  });
+  };
+  // A voter fetches from anywhere, but at a wrong address it can neither vote nor lead.
+  if (change->automatic && change->kind != VoterChange::Kind::kRemove)
+    return ChangeIfReachable(*change, reply);
+  Change(*std::move(change), reply);
+}
+
+void VoterChanger::ChangeIfReachable(const VoterChange& change, VoterChangeDone done) {
+  auto decide = [this, change,
+                 done = std::move(done)](const absl::StatusOr<std::string>& response) mutable {
+    pb::QuorumStatusResponse status;
+    if (response.ok() && status.ParseFromString(*response) &&
+        NodeId(status.node_id()) == change.voter.node) {
+      return Change(change, std::move(done));
+    }
+    done(absl::NotFoundError(absl::StrFormat(
+        "node %d does not respond at %s: check its controller listener in advertised.listeners",
+        change.voter.node.value(), change.endpoint.ToString())));
+  };
+  env_.client->Call(change.endpoint, kStatusMethod, "", config_.fetch_timeout, env_.loop,
+                    guard_.Wrap(std::move(decide)));
 }
 
 void VoterChanger::Change(VoterChange change, VoterChangeDone done) {
@@ -61,6 +82,8 @@ void VoterChanger::Change(VoterChange change, VoterChangeDone done) {
     return done(absl::UnavailableError("this node is stopping"));
   }
   if (core_.role() != raft::Role::kLeader) return PassOn(std::move(change), std::move(done));
+  if (change.automatic && change.voter.node == config_.node_id)
+    change.endpoint = addresses_.Of(config_.node_id);  // not one that another leader has rejected
   const MonoTime now = env_.loop->Now();
   const absl::StatusOr<raft::VoterSet> next = CheckedVotersAfter(change, now);
   if (!next.ok()) return done(next.status());
@@ -186,13 +209,16 @@ void VoterChanger::PassOn(VoterChange change, VoterChangeDone done) {
         absl::StrFormat("node %d does not lead the quorum and knows no leader: try again",
                         config_.node_id.value())));
   }
+  const bool is_own_update = change.automatic && change.kind == VoterChange::Kind::kUpdate;
   change.passed_on = true;
   pb::ChangeVotersRequest request;
   request.set_cluster_id(config_.cluster_id);
   ToProto(change, &request);
   env_.client->Call(
       endpoint, kChangeVoters, request.SerializeAsString(), kChangeTimeout + Millis(500), env_.loop,
-      guard_.Wrap([done = std::move(done)](const absl::StatusOr<std::string>& response) {
+      guard_.Wrap([this, is_own_update,
+                   done = std::move(done)](const absl::StatusOr<std::string>& response) {
+        if (is_own_update && absl::IsNotFound(response.status())) addresses_.DistrustOwnAddress();
         done(response.status());
       }));
 }

@@ -28,7 +28,7 @@ class VoterChanger {
  public:
   // All arguments outlive this object.
   VoterChanger(const RaftConfig& config, const RaftEnvironment& environment,
-               const raft::RaftCore& core, const PeerAddresses& addresses, StepQueue* steps)
+               const raft::RaftCore& core, PeerAddresses& addresses, StepQueue* steps)
       : config_(config), env_(environment), core_(core), addresses_(addresses), steps_(steps) {}
   ~VoterChanger();
 
@@ -56,6 +56,8 @@ class VoterChanger {
   };
 
   void Answer(std::unique_ptr<RpcCall> call);
+  // Fails with kNotFound unless the voter responds at the address in `change`.
+  void ChangeIfReachable(const VoterChange& change, VoterChangeDone done);
   absl::StatusOr<raft::VoterSet> CheckedVotersAfter(const VoterChange& change, MonoTime now) const;
   // The voters of the configuration, with the directory ids in their fetches.
   absl::Status CheckLevels(const raft::VoterSet& next) const;
@@ -68,7 +70,7 @@ class VoterChanger {
   const RaftConfig& config_;
   const RaftEnvironment& env_;
   const raft::RaftCore& core_;
-  const PeerAddresses& addresses_;
+  PeerAddresses& addresses_;
   StepQueue* const steps_;
   std::optional<Pending> pending_;
   MonoTime next_bind_at_;  // limits how often the replicas are examined

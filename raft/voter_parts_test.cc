@@ -93,7 +93,7 @@ struct ChangerTest : ::testing::Test {
     if (leads) at.Lead();
     changer = std::make_unique<VoterChanger>(at.config, at.environment, *at.core, addresses(), &at);
   }
-  const PeerAddresses& addresses() {
+  PeerAddresses& addresses() {
     known = std::make_unique<PeerAddresses>(at.config, *at.core);
     return *known;
   }

@@ -96,6 +96,7 @@ class TestCluster {
     bool voter = true;  // by its configuration; with dynamic voters: may vote
     int disk = 1;       // another number, another directory id
     Endpoint endpoint;
+    std::optional<Endpoint> advertised;  // if it differs from `endpoint`
     MemoryFileSystem files;
     std::unique_ptr<WorldLoop> loop;
     std::unique_ptr<WorldPool> pool;
@@ -162,7 +163,7 @@ class TestCluster {
     own.node_id = node.id;
     own.is_controller = node.voter;
     own.directory_id = DirectoryOf(number);
-    own.endpoint = node.endpoint;
+    own.endpoint = node.advertised.value_or(node.endpoint);
     own.cluster_id = cluster_ids.contains(node.id) ? cluster_ids[node.id] : "cluster";
     own.metadata_directory = "/meta";
     if (takes_snapshots) {
