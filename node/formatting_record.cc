@@ -4,10 +4,11 @@
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
-#include "absl/strings/ascii.h"
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "base/printable.h"
 #include "node/config/initial_controllers.h"
 #include "node/config/relative_paths.h"
@@ -15,6 +16,8 @@
 
 namespace quorate {
 namespace {
+
+constexpr size_t kMaxRecordBytes = 1 << 20;
 
 // `cluster init` of 0.3.0 wrote such files, and their nodes kept no record.
 bool PredatesRecords(const ServerConfig& config) {
@@ -34,11 +37,21 @@ FormattingRecord::FormattingRecord(const ServerConfig& config, std::string file)
 }
 
 absl::Status FormattingRecord::CheckMayFormat(FileSystem& files) const {
-  const auto is_new = [&files](const std::string& directory) {
-    return absl::IsNotFound(ReadDirectoryIdentity(files, directory).status());
-  };
-  if (path_.empty() || !std::ranges::all_of(config_.AllDirectories(), is_new))
-    return absl::OkStatus();
+  std::vector<std::string> empty = config_.AllDirectories();
+  const size_t formatted = std::erase_if(empty, [&files](const std::string& directory) {
+    return !absl::IsNotFound(ReadDirectoryIdentity(files, directory).status());
+  });
+  if (path_.empty()) return absl::OkStatus();
+  const std::vector<std::string> lines = absl::StrSplit(
+      files.ReadFile(path_, kMaxRecordBytes).value_or(config_.Text(kClusterIdKey)), '\n');
+  if (formatted > 0) {
+    const auto lost = std::ranges::find_first_of(empty, lines);
+    if (lost == empty.end()) return absl::OkStatus();
+    return absl::FailedPreconditionError(absl::StrFormat(
+        "%s is empty, and it has had data before. Check that it is mounted. If its disk was "
+        "replaced, run `rm -f %s`, and start the node again",
+        *lost, ShellWord(path_)));
+  }
   std::string why;
   if (files.Exists(path_)) {
     why = "it has had data before";
@@ -50,11 +63,10 @@ absl::Status FormattingRecord::CheckMayFormat(FileSystem& files) const {
   } else {
     return absl::OkStatus();
   }
-  const std::string recorded = files.ReadFile(path_, 4096).value_or(config_.Text(kClusterIdKey));
   return absl::FailedPreconditionError(
       absl::StrFormat("all directories of node %d are empty, and %s. Check that %s is mounted. %s",
                       config_.node_id.value(), why, absl::StrJoin(config_.AllDirectories(), ", "),
-                      WaysToFormat(std::string(absl::StripAsciiWhitespace(recorded)))));
+                      WaysToFormat(lines.front())));
 }
 
 std::string FormattingRecord::WaysToFormat(const std::string& cluster_id) const {
@@ -68,18 +80,22 @@ std::string FormattingRecord::WaysToFormat(const std::string& cluster_id) const 
   const bool is_dynamic_voter = config_.is_controller && config_.voters.empty();
   // With these flags the node only joins, even if it is the cluster's only first voter.
   const std::string rejoin = absl::StrFormat(
-      "If its disk was replaced, run `quorate format -t %s -c %s%s`, and start it again. ",
+      "If its disk was replaced, and other nodes still have the cluster's data, run `quorate "
+      "format -t %s -c %s%s`, and start it again. ",
       ShellWord(cluster_id), settings, is_dynamic_voter ? " --no-initial-controllers" : "");
   return absl::StrFormat("%sFor a new, empty cluster, run `quorate format --auto -c %s`",
                          cluster_id.empty() ? "" : rejoin, settings);
 }
 
 absl::Status FormattingRecord::Write(FileSystem& files) const {
-  if (path_.empty() || files.Exists(path_) || access(directory_.c_str(), W_OK) != 0)
-    return absl::OkStatus();
+  if (path_.empty() || access(directory_.c_str(), W_OK) != 0) return absl::OkStatus();
   for (const std::string& directory : config_.AllDirectories()) {
-    if (const auto identity = ReadDirectoryIdentity(files, directory); identity.ok())
-      return files.WriteFileAtomically(path_, identity->cluster_id + "\n");
+    const auto identity = ReadDirectoryIdentity(files, directory);
+    if (!identity.ok()) continue;
+    const std::string text = absl::StrFormat("%s\n%s\n", identity->cluster_id,
+                                             absl::StrJoin(config_.AllDirectories(), "\n"));
+    if (files.ReadFile(path_, kMaxRecordBytes).value_or("") == text) break;
+    return files.WriteFileAtomically(path_, text);
   }
   return absl::OkStatus();
 }

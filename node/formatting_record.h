@@ -3,7 +3,7 @@
 // A disk that is not mounted looks like a new one. A node that formats its directories by itself
 // therefore keeps the record that it has done so elsewhere, by default beside its settings.
 //
-// On disk: node-ID.formatted, which holds the cluster id.
+// On disk: node-ID.formatted, which holds the cluster id and the directories, one on each line.
 // Calls BLOCK.
 #pragma once
 
@@ -27,10 +27,10 @@ class FormattingRecord {
   // Empty if the node keeps no record.
   const std::string& path() const { return path_; }
 
-  // OK if one of the node's directories is formatted, or if it is known never to have had data.
+  // OK if each empty directory is an added one, or if the node is known never to have had data.
   // ERRORS: kFailedPrecondition, which names the commands that format the directories anyway.
   absl::Status CheckMayFormat(FileSystem& files) const;
-  // Writes the record, unless it exists or its directory is read-only. DURABLE: when OK.
+  // Writes the record, unless it is current or its directory is read-only. DURABLE: when OK.
   absl::Status Write(FileSystem& files) const;
 
  private:

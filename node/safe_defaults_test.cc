@@ -44,7 +44,10 @@ TEST_F(SafeDefaultsTest, OnlyANodeThatNeverHadDataFormatsAllItsDirectories) {
   EXPECT_EQ(record.CheckMayFormat(files_), absl::OkStatus());
   Format("/a");
   ASSERT_EQ(record.Write(files_), absl::OkStatus());
-  EXPECT_EQ(record.CheckMayFormat(files_), absl::OkStatus()) << "/b is an added disk";
+  EXPECT_EQ(record.CheckMayFormat(files_).message().find("/b is empty"), 0U);
+  const ServerConfig grown = Build("log.dirs=/a,/c").value();
+  EXPECT_EQ(FormattingRecord(grown, "/tmp/server.properties").CheckMayFormat(files_),
+            absl::OkStatus());
   ASSERT_TRUE(files_.Rename("/a", "/unmounted").ok());
   EXPECT_NE(record.CheckMayFormat(files_).message().find(
                 "`quorate format -t main -c /tmp/server.properties`"),
