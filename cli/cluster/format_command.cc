@@ -238,6 +238,9 @@ int Format(FormatCommandOptions options) {
         absl::StrFormat("warning: %s is formatted already: its initial controllers are unchanged",
                         config->metadata_log_dir));
   }
+  // Only a restore renews all first voters. A single new disk must not vote as the lost one.
+  if (options.restore.is_given() && config->is_controller && SaysNothing(options.voters))
+    options.voters.initial_controllers = config->Text(kInitialControllersKey);
   const auto first = settled ? FirstVoters() : ChooseFirstVoters(*config, options.voters, random);
   if (!first.ok()) return ReportError("not formatted", first.status());
   FormatOptions format;

@@ -1,5 +1,6 @@
 // quorate metadata undo: takes back what one request changed, all of it or nothing.
 #include <memory>
+#include <set>
 
 #include "absl/strings/str_format.h"
 #include "admin/deleted_topics.h"
@@ -23,6 +24,7 @@ struct UndoOptions {
   int64_t index = -1;
   bool dry_run = false;
   bool yes = false;
+  bool force = false;
 };
 
 absl::Status Undo(const UndoOptions& options) {
@@ -35,6 +37,11 @@ absl::Status Undo(const UndoOptions& options) {
   Q_RETURN_IF_ERROR(ApplyInverse(*client, inverse, /*dry_run=*/true).status());
   for (const TopicToRestore& topic : inverse.topics_to_restore)
     Q_RETURN_IF_ERROR(CheckNewerTopicIsUnread(options.place.client, topic.name));
+  if (!inverse.acls_to_delete.empty() && !options.force) {
+    const std::set<Acl> gone(inverse.acls_to_delete.begin(), inverse.acls_to_delete.end());
+    Q_RETURN_IF_ERROR(CheckOpensNothing(options.place.client,
+                                        [&gone](const Acl& acl) { return gone.contains(acl); }));
+  }
   for (const std::string& line : inverse.words) PrintLine(Printable(line));
   if (!inverse.acls_to_delete.empty())
     WarnAfterRemoval(options.place.client, inverse.acls_to_delete);
@@ -69,6 +76,7 @@ void RegisterMetadataUndoCommand(Command metadata) {
       .Required();
   undo.AddFlag("--dry-run", &options->dry_run, "Only show what would change");
   undo.AddFlag("-y,--yes", &options->yes, "Do not ask for confirmation");
+  undo.AddFlag("--force", &options->force, "Undo even if that opens a resource to all users");
   undo.OnRun([options] { return MetadataExitCode("not undone", Undo(*options)); });
   undo.Footer("Examples:\n  quorate metadata undo 12345 --dry-run\n  quorate metadata undo 12345");
 }

@@ -1,4 +1,5 @@
 // quorate acl: the rules for what users may do.
+#include <algorithm>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <string>
@@ -96,9 +97,15 @@ int RemoveAcls(const AclOptions& options) {
   constexpr char kWhat[] = "no ACL removed";
   const auto filters = RulesToRemove(options);
   if (!filters.ok()) return ReportUsage(kWhat, filters.status());
-  if (options.plan) return PlanAcls(options, {}, *filters);
+  const auto fits = [&filters](const Acl& acl) {
+    return std::ranges::any_of(*filters, [&acl](const AclFilter& one) { return Fits(one, acl); });
+  };
   const absl::Status closed =
-      options.force ? absl::OkStatus() : CheckOpensNothing(options.client, *filters);
+      options.force ? absl::OkStatus() : CheckOpensNothing(options.client, fits);
+  if (options.plan) {
+    if (!closed.ok()) SayOnStderr("warning: " + std::string(closed.message()));
+    return PlanAcls(options, {}, *filters);
+  }
   if (!closed.ok()) return ReportRejected(kWhat, closed, options.client);
   const auto removed = RunOnce(options.client, DeleteAcls, *filters);
   if (!removed.ok()) return ReportRejected(kWhat, removed.status(), options.client);

@@ -260,12 +260,14 @@ int SuggestAcls(const AclOptions& options) {
 }
 
 absl::Status CheckOpensNothing(const ClientOptions& options,
-                               const std::vector<AclFilter>& removed) {
+                               const std::function<bool(const Acl&)>& is_removed) {
   Q_ASSIGN_OR_RETURN(BlockingBrokers clients, ConnectBrokers(options));
   const AclDefaults defaults = ReadRemembered(clients).value_or(Remembered()).defaults;
   if (!defaults.allows_without_acl) return absl::OkStatus();
   Q_ASSIGN_OR_RETURN(const std::vector<Acl> before, ReadAcls(clients, {}));
-  const std::optional<Acl> last = LastAclOfResource(before, Changed(before, {}, removed));
+  std::vector<Acl> after = before;
+  std::erase_if(after, is_removed);
+  const std::optional<Acl> last = LastAclOfResource(before, after);
   if (!last) return absl::OkStatus();
   return absl::FailedPreconditionError(absl::StrFormat(
       "%s %s would have no ACL left, and allow.everyone.if.no.acl.found=true would open it to "

@@ -3,6 +3,7 @@
 // What the commands under `quorate acl` have in common.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -40,8 +41,9 @@ absl::StatusOr<std::vector<AclFilter>> RulesToRemove(const AclOptions& options);
 //
 // quorate acl suggest: the rules that are missing for what clients do.
 int SuggestAcls(const AclOptions& options);
-// ERRORS: kFailedPrecondition if removing the ACLs that fit would open a resource to all users.
-absl::Status CheckOpensNothing(const ClientOptions& options, const std::vector<AclFilter>& removed);
+// ERRORS: kFailedPrecondition if removing those ACLs would open a resource to all users.
+absl::Status CheckOpensNothing(const ClientOptions& options,
+                               const std::function<bool(const Acl&)>& is_removed);
 // Warns of the access that remains or opens after these ACLs were removed.
 void WarnAfterRemoval(const ClientOptions& options, const std::vector<Acl>& removed);
 // Warns of the access that clients use now, and would lose by this change.

@@ -187,6 +187,12 @@ absl::Status ConfigBuilder::TakeListenersOwn(const std::string& where, const Pro
 
 absl::Status ConfigBuilder::CheckValue(const std::string& where, std::string_view name,
                                        const ConfigKey& key, const std::string& value) {
+  if (value == "[hidden]") {
+    return absl::InvalidArgumentError(absl::StrFormat(
+        "%s: %s=[hidden] is a placeholder: write the real value, which `config print` prints with "
+        "--show-secrets",
+        where, name));
+  }
   if (absl::Status allowed = CheckConfigValue(key, value); !allowed.ok()) {
     return absl::InvalidArgumentError(
         absl::StrFormat("%s: %s=%s: %s expected%s", where, name, ShownValue(key, value),

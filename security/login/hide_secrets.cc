@@ -21,8 +21,9 @@ bool IsSecretKey(std::string_view key) {
 }
 
 bool HoldsSecret(std::string_view value) {
-  static const RE2 kSecret(std::string(kPrivateKeyText) + "|" + kSecretKeyEnd + R"((?:\s*=|:\s))",
-                           RE2::Latin1);
+  static const RE2 kSecret(
+      std::string(kPrivateKeyText) + "|" + kSecretKeyEnd + R"((?:\s*=|:\s)|://[^\s/@,]*:[^\s/]*@)",
+      RE2::Latin1);
   return RE2::PartialMatch({value.data(), value.size()}, kSecret);
 }
 

@@ -13,7 +13,8 @@ namespace quorate {
 // True if the value of a property or a JAAS option of this name may be a secret.
 bool IsSecretKey(std::string_view key);
 
-// True if the value of another setting has a key in it, or has swallowed the line of a secret.
+// True if the value of another setting has a key or a URL's password in it, or has swallowed the
+// line of a secret.
 bool HoldsSecret(std::string_view value);
 
 // Replaces the value of each such `key=value` in `message`, and PEM private keys.

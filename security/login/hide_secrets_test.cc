@@ -23,6 +23,8 @@ TEST(HideSecretsTest, OtherTextStays) {
 TEST(HideSecretsTest, AValueMayHoldAKeyOrTheNextLine) {
   EXPECT_TRUE(HoldsSecret("required ssl.key.password: a b"));
   EXPECT_TRUE(HoldsSecret("LS0tLS1CRUdJTi" + std::string(100, 'A')));
+  EXPECT_TRUE(HoldsSecret("http://user:sesame@registry"));
+  EXPECT_FALSE(HoldsSecret("A://a:1,B://[::1]:2"));
   EXPECT_FALSE(HoldsSecret("/etc/kafka/secrets/key.pem"));
 }
 

@@ -197,7 +197,7 @@ def test_acl_remove_warns_of_access_that_remains_or_opens(fixture):
     cluster = closed(fixture, "allow.everyone.if.no.acl.found=true")
     do(cluster, "acl", "add", "joe", "all", "write", "--topic", "payroll")
     for operation, words in (("write", "may still write"), ("all", "every user may now")):
-        err = cluster.admin("acl", "remove", "joe", operation, "--topic", "payroll")[2]
+        err = cluster.admin("acl", "remove", "joe", operation, "--topic", "payroll", "--force")[2]
         check(words in err, err)
 
 

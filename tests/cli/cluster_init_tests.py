@@ -217,10 +217,30 @@ def test_the_only_first_controller_waits_for_the_others_on_a_replaced_disk(site)
         site.machines[number].kill()
     shutil.rmtree(site.machines[1].disk / "quorate")
     site.replace_disk(1)
+    earlier = len(site.machines[1].log())
     site.start(1)
-    eventually(lambda: "reaches no" in site.machines[1].log(), "it begins a new cluster")
+    eventually(lambda: "observer in term 0" in site.machines[1].log()[earlier:],
+               "it begins a new cluster")
     site.start(2, 3)
     site.wait_for(1, 2, 3)
+    site.ask("topic", "describe", "kept")
+
+
+@pytest.mark.root
+@pytest.mark.slow
+def test_a_restore_takes_the_first_voters_from_the_settings(site):
+    site.init(THREE[0], "--insecure")
+    site.start(1)
+    site.wait_for(1)
+    site.ask("topic", "create", "kept")
+    machine = site.machines[1]
+    succeeds(machine.run("quorate", "backup", "create", "backups", "-b", "host1:9092"))
+    machine.kill()
+    machine.wipe()
+    succeeds(machine.run("quorate", "format", "-c", "node-1/server.properties",
+                         "--from", "backups", "--brokers", "1"))
+    site.start(1)
+    site.wait_for(1)
     site.ask("topic", "describe", "kept")
 
 

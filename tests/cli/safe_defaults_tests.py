@@ -97,10 +97,17 @@ def test_removing_acls_grants_no_access(fixture):
     do(cluster, "acl", "add", "bob", "write", "--topic", "pay")
     do(cluster, "acl", "add", "bob", "read", "--topic", "pay", "--deny")
     assert do(cluster, "acl", "remove", "bob", "--topic", "pay") == "1 removed\n"
-    code, _, err = cluster.admin("acl", "remove", "bob", "--topic", "pay", "--deny")
+    removal = ["acl", "remove", "bob", "--topic", "pay", "--deny"]
+    assert "every user" in cluster.admin(*removal, "--dry-run")[2]
+    code, _, err = cluster.admin(*removal)
     assert code == 1 and "every user" in err and "DENY" in do(cluster, "acl", "list"), err
     assert do(cluster, "acl", "remove", "bob", "--topic", "pay", "--deny", "--force") == (
         "1 removed\n")
+    do(cluster, "acl", "add", "bob", "read", "--topic", "secret", "--deny")
+    offset = re.findall(r"^ *(\d+) .*secret", do(cluster, "metadata", "log"), re.MULTILINE)[-1]
+    code, _, err = cluster.admin("metadata", "undo", offset, "--yes")
+    assert code != 0 and "every user" in err and "secret" in do(cluster, "acl", "list"), err
+    do(cluster, "metadata", "undo", offset, "--yes", "--force")
 
 
 def test_config_print_writes_passwords_only_to_a_file_or_on_request(fixture, tmp_path):
@@ -110,6 +117,9 @@ def test_config_print_writes_passwords_only_to_a_file_or_on_request(fixture, tmp
     with (tmp_path / "printed").open("w") as file:
         subprocess.run([BINARY, "config", "print", node.config], stdout=file, check=True)
     assert "open-sesame" in (tmp_path / "printed").read_text()
+    (tmp_path / "piped").write_text(quorate("config", "print", node.config)[1])
+    code, out, err = quorate("config", "check", tmp_path / "piped")
+    assert code != 0 and "placeholder" in out + err, err
 
 
 def test_the_console_shows_no_lag_of_a_hidden_topic(fixture):

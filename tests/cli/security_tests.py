@@ -36,7 +36,8 @@ def test_users_have_the_rights_that_they_are_given(fixture):
     check("User:alice" in rules and "PREFIXED" in rules, rules)
     check(cluster.admin("acl", "add", "alice", "write", "--topic", "orders", "--deny")[0] == 0, "")
     check(alice("produce", "orders", stdin="b\n")[0] != 0, "a DENY wins")
-    check("2 removed" in cluster.admin("acl", "remove", "alice")[1], "both rules go")
+    for deny in [], ["--deny"]:
+        check("1 removed" in cluster.admin("acl", "remove", "alice", *deny)[1], "one rule goes")
     check(cluster.admin("user", "delete", "alice")[0] == 0, "delete")
     check(alice("topic", "list")[0] != 0, "she cannot log in any more")
 
