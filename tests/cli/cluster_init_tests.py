@@ -234,7 +234,8 @@ def test_a_restore_takes_the_first_voters_from_the_settings(site):
     site.wait_for(1)
     site.ask("topic", "create", "kept")
     machine = site.machines[1]
-    succeeds(machine.run("quorate", "backup", "create", "backups", "-b", "host1:9092"))
+    succeeds(machine.run("quorate", "backup", "create", "backups",
+                         "--bootstrap-server", "host1:9092"))
     machine.kill()
     machine.wipe()
     succeeds(machine.run("quorate", "format", "-c", "node-1/server.properties",

@@ -104,7 +104,7 @@ def test_removing_acls_grants_no_access(fixture):
     assert do(cluster, "acl", "remove", "bob", "--topic", "pay", "--deny", "--force") == (
         "1 removed\n")
     do(cluster, "acl", "add", "bob", "read", "--topic", "secret", "--deny")
-    offset = re.findall(r"^ *(\d+) .*secret", do(cluster, "metadata", "log"), re.MULTILINE)[-1]
+    offset = do(cluster, "metadata", "blame", "acl", "-n", "1").splitlines()[-1].split()[0]
     code, _, err = cluster.admin("metadata", "undo", offset, "--yes")
     assert code != 0 and "every user" in err and "secret" in do(cluster, "acl", "list"), err
     do(cluster, "metadata", "undo", offset, "--yes", "--force")
@@ -187,13 +187,16 @@ def test_each_group_has_its_lag_beside_more_than_10000_offsets(fixture):
 
 
 @pytest.mark.quick_disk
-def test_librdkafka_leaves_a_silent_leader_without_errors_or_duplicates_elsewhere(fixture):
+@pytest.mark.parametrize("settings", [
+    {"topic.metadata.refresh.interval.ms": 5000},
+    pytest.param({"socket.timeout.ms": 5000, "request.timeout.ms": 5000}, marks=pytest.mark.slow)])
+def test_librdkafka_leaves_a_silent_leader_with_the_settings_of_the_manual(fixture, settings):
     cluster = Brokers(fixture)
     cluster.run("topic", "create", "silent", "--replica-assignment", "1:2:3")
     cluster.run("topic", "create", "healthy", "--replica-assignment", "2:3,3:2",
                 "-c", "min.insync.replicas=1")
     errors, acknowledged, sent = [], [], 0
-    producer = kafka.Producer({"bootstrap.servers": cluster.servers, "linger.ms": 0})
+    producer = kafka.Producer({"bootstrap.servers": cluster.servers, "linger.ms": 0, **settings})
 
     def on_delivery(error, message):
         (errors if error else acknowledged).append(error or message.topic())
