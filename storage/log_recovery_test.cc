@@ -709,6 +709,49 @@ TEST_F(LogRecoveryTest, WithoutSpaceToWriteThemAgainTheyAreKeptButNotFlushed) {
   }
 }
 
+TEST_F(LogRecoveryTest, WithoutSpaceToCutATornTailTheLogOpensAndCutsItLater) {
+  absl::Status no_space_in_sync = absl::DataLossError("full");
+  no_space_in_sync.SetPayload(kNoSpacePayload, absl::Cord("1"));
+  for (const bool fails_in_sync : {false, true}) {
+    log_.reset();
+    files_.Wipe();
+    ASSERT_TRUE(Open(true).ok());
+    Append(2);
+    ASSERT_TRUE(log_->Flush().ok());
+    Append(3);
+    log_.reset();
+    files_.Kill();
+    files_.CorruptByte(kFirst, (3 * BatchBytes()) - 2, 'x');
+    FailSegments(fails_in_sync ? MemoryFileSystem::Op::kSync : MemoryFileSystem::Op::kTruncate,
+                 fails_in_sync ? no_space_in_sync : absl::ResourceExhaustedError("full"));
+    ASSERT_EQ(Open(false, 2), absl::OkStatus());
+    EXPECT_EQ(RecordsOf(*log_), Numbers(0, 2));
+    EXPECT_TRUE(absl::IsResourceExhausted(AppendAt(*log_, BatchOf({"x"})).status()));
+    files_.set_hook(nullptr);
+    Append(1);
+    ASSERT_TRUE(log_->Flush().ok());
+    ExpectAfterPowerLoss(3);  // The intact batches after the torn one do not return.
+  }
+}
+
+TEST_F(LogRecoveryTest, RetentionDeletesBatchesThatCannotBeWrittenAgain) {
+  ASSERT_TRUE(Open(true).ok());
+  const std::string batch = ProducerBatchOf(7, 0, 0, 3);
+  ASSERT_TRUE(AppendAt(*log_, batch).ok());
+  files_.Kill();
+  FailSegments(MemoryFileSystem::Op::kWrite, absl::ResourceExhaustedError("full"));
+  ASSERT_TRUE(Open(false).ok());
+  const auto removal = log_->DeleteOldSegments({.retention_bytes = 0, .bound = Offset(3)}, 1000);
+  ASSERT_TRUE(removal.ok()) << removal.status();
+  ASSERT_TRUE(removal->Run().ok());
+  EXPECT_FALSE(files_.Exists(kFirst));
+  SeededRandom random(1);
+  files_.Crash(random);
+  ASSERT_EQ(Open(false), absl::OkStatus());
+  ASSERT_TRUE(AppendAt(*log_, batch).ok());
+  EXPECT_EQ(log_->end_offset(), Offset(3)) << "the producer's retry is recognized";
+}
+
 TEST_F(LogRecoveryTest, BatchesThatLeaveMemoryBeforeTheyAreWrittenAgainFailTheLog) {
   FailSyncAndKill();
   FailSegments(MemoryFileSystem::Op::kWrite, absl::ResourceExhaustedError("full"));

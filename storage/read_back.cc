@@ -97,7 +97,7 @@ absl::Status ReadBack::ReadSegment(Segment* segment) {
       // The next segment continues the log, so these bytes are no records. A roll had cut them off,
       // and the write-ahead log has acknowledged later records before that cut was synced.
       if (end_ >= flushed_ && end_ > segment->base() && segments_.contains(end_))
-        return segment->TruncateAt(reader.position(), config_.index_interval_bytes);
+        return segment->DiscardTail(reader.position(), config_.index_interval_bytes);
       Q_ASSIGN_OR_RETURN(const std::optional<int64_t> next,
                          MaybeSkip(segment, reader.position(), why));
       if (next.has_value()) {

@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/check.h"
+#include "base/fault_point.h"
 #include "base/status_macros.h"
 #include "storage/batch_reader.h"
 
@@ -18,9 +19,11 @@ absl::Status SyncRewritten(File& file) {
 
 absl::StatusOr<std::shared_ptr<File>> RewriteBatches(FileSystem& files, const std::string& path,
                                                      int64_t begin, int64_t end) {
-  QCHECK_LT(begin, end);
+  QCHECK_LE(begin, end);
   // A descriptor that was open during a failed attempt would report that error again.
   Q_ASSIGN_OR_RETURN(std::shared_ptr<File> file, files.Open(path, OpenMode::kWrite));
+  Q_ASSIGN_OR_RETURN(const int64_t size, file->Size());
+  if (size > end && !MUTANT("leave-what-lies-behind")) Q_RETURN_IF_ERROR(file->Truncate(end));
   BatchReader reader(file, begin, end, kScanChunk);
   std::string batches;
   for (int64_t at = begin; at < end; at += std::ssize(batches)) {

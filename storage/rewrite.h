@@ -21,7 +21,8 @@ namespace quorate {
 // ERRORS: kResourceExhausted for a lack of space, else kDataLoss.
 absl::Status SyncRewritten(File& file);
 
-// Writes the batches in bytes [begin, end) of a segment again, and returns the open file.
+// Writes the batches in bytes [begin, end) of a segment again, cuts off what follows them, and
+// returns the open file.
 // DURABLE: when OK. ERRORS: kResourceExhausted (it may be repeated), kDataLoss (also if a batch is
 // no longer valid), else as FileSystem.
 absl::StatusOr<std::shared_ptr<File>> RewriteBatches(FileSystem& files, const std::string& path,

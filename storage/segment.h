@@ -114,8 +114,9 @@ class Segment {
   // Makes a sealed segment active again. BLOCKS: opens, reads the indexes or rebuilds them.
   absl::Status Activate(int32_t index_interval_bytes);
   // Cuts the file at `position`, where a batch begins, and syncs it. REQUIRES: active. BLOCKS.
-  // `keep_file`: the cut bytes stay in the file, for a mutant.
-  absl::Status TruncateAt(int64_t position, int32_t index_interval_bytes, bool keep_file = false);
+  absl::Status TruncateAt(int64_t position, int32_t index_interval_bytes);
+  // The same for a recovery, without needing space: the file is cut when it is rewritten.
+  absl::Status DiscardTail(int64_t position, int32_t index_interval_bytes);
   // Frees the space that is reserved after the data.
   absl::Status Trim();
 
@@ -184,7 +185,7 @@ class Segment {
 
   // The batches from `position` on may be in the page cache alone (rewrite.h).
   void NoteUnflushed(int64_t position) { rewrite_from_ = std::min(rewrite_from_, position); }
-  bool needs_rewrite() const { return rewrite_from_ < size_; }
+  bool needs_rewrite() const { return rewrite_from_ <= size_; }
   int64_t rewrite_from() const { return rewrite_from_; }
   // They were written again and synced through `file`.
   void OnRewritten(std::shared_ptr<File> file) {

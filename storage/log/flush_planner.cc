@@ -145,7 +145,8 @@ void FlushPlanner::AddEpochsAndManifest(LogState& log, FlushJob* job) {
   if (has_new_epochs) {
     FlushJob::Contents text{log.PathOf(kEpochCheckpointName), log.epochs.Serialize()};
     if (log.verifier == nullptr) return job->contents_.push_back(std::move(text));
-    job->export_ = std::move(text);  // The manifest is synced in its place.
+    // The manifest is synced in its place. Without a marker it has to stay absent (Drop).
+    if (log.verifier->start().offset().has_value()) job->export_ = std::move(text);
   }
   if (log.verifier == nullptr) return;
   if (has_new_epochs || !job->sealed_.empty() || log.verifier->IsOutdated(log.marks.get())) {

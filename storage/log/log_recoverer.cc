@@ -155,8 +155,8 @@ absl::Status LogRecoverer::VerifySegments(bool expects_manifest) {
     stated = manifest_->segments.begin()->first;
   // Emptying a log removes the manifest.
   const bool lost_manifest = expects_manifest && !manifest_ && !mark_;
-  // On a full disk, retention empties the manifest, and the checkpoint keeps an earlier start.
-  if (!stated && lost_manifest && !names_.contains(kManifestName)) stated = log_.bounds.start;
+  // So does retention on a full disk, together with the epoch checkpoint (LogVerifier::Drop).
+  if (!stated && lost_manifest && names_.contains(kEpochCheckpointName)) stated = log_.bounds.start;
   const Offset start = std::max(log_.bounds.start, stated.value_or(Offset(0)));
   if (stated.has_value() && bases_.front() > start) {
     return DamageError(absl::StrFormat("%s: the segments with offsets %d to %d are missing",
@@ -191,19 +191,20 @@ absl::Status LogRecoverer::RestoreMarks() {
 // Nothing is synced here, because each of these files may as well be absent.
 absl::Status LogRecoverer::RewriteDerivedFiles() {
   if (log_.verifier == nullptr) return absl::OkStatus();
+  Q_RETURN_IF_ERROR(log_.MoveStartMarker(log_.bounds.start));
+  log_.epochs_written = UINT64_MAX;
+  if (!log_.verifier->start().offset().has_value()) return absl::OkStatus();  // The disk is full.
   absl::Status written;
   const std::string text = log_.epochs.Serialize();
   if (log_.file_system->ReadFile(log_.PathOf(kEpochCheckpointName)).value_or("") != text) {
     written = ReplaceUnsynced(log_.file_system, log_.PathOf(kEpochCheckpointName), text);
   }
-  Q_RETURN_IF_ERROR(log_.MoveStartMarker(log_.bounds.start));
-  // Without a marker, the emptied manifest has to stay, and a full disk might not create it again.
-  if (!manifest_.has_value() && log_.verifier->start().offset().has_value()) {
+  if (!manifest_.has_value()) {
     IgnoreError(ReplaceUnsynced(log_.file_system, log_.PathOf(kManifestName), log_.IssueManifest()),
                 "the next epoch or segment writes it");
   }
   const bool is_stored = !manifest_ || manifest_->epochs.entries() == log_.epochs.entries();
-  log_.epochs_written = written.ok() && is_stored ? log_.epochs.version() : UINT64_MAX;
+  if (written.ok() && is_stored) log_.epochs_written = log_.epochs.version();
   return absl::OkStatus();
 }
 
@@ -456,14 +457,8 @@ absl::Status LogRecoverer::CutAfterScan() {
   Q_RETURN_IF_ERROR(LogTruncator::DropFrom(log_, last.base() + 1).Now());
   FAILPOINT("storage.in_recovery_cut");
   if (last.sealed()) Q_RETURN_IF_ERROR(last.Activate(log_.config.index_interval_bytes));
-  if (bad.position < last.size()) {
-    const absl::Status cut = last.TruncateAt(bad.position, log_.config.index_interval_bytes,
-                                             MUTANT("leave-what-lies-behind"));
-    // A failed sync does not show that the log is corrupt.
-    if (cut.GetPayload(kNoSpacePayload)) return absl::ResourceExhaustedError(cut.message());
-    return absl::IsDataLoss(cut) && !IsDamage(cut) ? log_.Fail(cut) : cut;
-  }
-  return absl::OkStatus();
+  if (bad.position == last.size()) return absl::OkStatus();
+  return last.DiscardTail(bad.position, log_.config.index_interval_bytes);
 }
 
 absl::Status LogRecoverer::SettleLogStart() {

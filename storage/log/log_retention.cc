@@ -158,7 +158,15 @@ DiskWork<absl::StatusOr<bool>> LogRetention::DeleteFirst() {
   // The start is raised first, so that this flush needs no space for the segment's indexes.
   const auto snapshot = log_.snapshots.pending.find(end);
   if (snapshot != log_.snapshots.pending.end() && !ProducerSnapshotIsEmpty(snapshot->second)) {
-    co_return false;
+    if (!log_.needs_rewrite) co_return false;
+    // No flush succeeds before the rewrite, which may need the space of this segment.
+    const std::string path = log_.PathOf(SegmentFileName(end, ".snapshot"));
+    const std::string bytes = snapshot->second;
+    const absl::Status written =
+        co_await OnDisk([&] { return log_.file_system->WriteFileAtomically(path, bytes); });
+    Q_CO_RETURN_IF_ERROR(written);
+    log_.snapshots.pending.erase(end);
+    log_.snapshots.written.insert(end);
   }
   std::unique_ptr<Segment> taken = log_.segments.Take(base);
   QCHECK(!log_.segments.empty());

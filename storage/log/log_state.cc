@@ -83,7 +83,7 @@ absl::Status LogState::MoveStartMarker(Offset start) {
   Q_RETURN_IF_ERROR(verifier->start().MoveTo(start));
   if (verifier->start().offset().has_value()) return absl::OkStatus();
   // Without a marker, a start would miss the segments that the manifest lists below `start`.
-  return verifier->EmptyManifest();
+  return verifier->Drop();
 }
 
 absl::Status LogState::WriteMarks(const CompactionMarks& next) {

@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "base/crc32c.h"
 #include "base/status_macros.h"
+#include "storage/log_files.h"
 #include "storage/segment.h"
 
 namespace quorate {
@@ -83,20 +84,14 @@ std::string LogVerifier::Issue(const LogManifest& manifest) {
   return manifest.Serialize();
 }
 
-absl::Status LogVerifier::EmptyManifest() {
-  Invalidate();
-  const auto file = files_->Open(*directory_ + "/" + kManifestName, OpenMode::kWrite);
-  if (absl::IsNotFound(file.status())) return absl::OkStatus();
-  const absl::Status emptied = file.ok() ? (*file)->Truncate(0) : file.status();
-  // btrfs keeps its last metadata space for removals.
-  if (absl::IsResourceExhausted(emptied) && file.ok()) return Drop();
-  return emptied.ok() ? (*file)->Sync() : emptied;
-}
-
 absl::Status LogVerifier::Drop() {
+  Invalidate();
   Q_RETURN_IF_ERROR(start_.Remove());
-  const absl::Status removed = files_->Remove(*directory_ + "/" + kManifestName);
-  return absl::IsNotFound(removed) ? absl::OkStatus() : removed;
+  for (const char* const name : {kEpochCheckpointName, kManifestName}) {
+    const absl::Status removed = files_->Remove(*directory_ + "/" + name);
+    if (!absl::IsNotFound(removed)) Q_RETURN_IF_ERROR(removed);
+  }
+  return absl::OkStatus();
 }
 
 }  // namespace quorate

@@ -78,11 +78,9 @@ class LogVerifier {
   void Invalidate() { stored_sequence_ = -1; }
   // The bytes of `manifest`, which the caller stores or else calls Invalidate.
   std::string Issue(const LogManifest& manifest);
-  // Removes the manifest and the marker before the log is emptied. ERRORS: as FileSystem.
+  // Removes the marker and the manifest, which needs no space. The epoch checkpoint goes too, to
+  // show that they were not lost with the first segments. BLOCKS. ERRORS: as FileSystem.
   absl::Status Drop();
-  // Withdraws the manifest, also on a full disk. Its file stays, to show that it was not lost with
-  // the first segments. BLOCKS. ERRORS: as FileSystem.
-  absl::Status EmptyManifest();
 
  private:
   void Remember(const LogManifest& manifest);

@@ -213,6 +213,11 @@ TEST_F(LogVerifierTest, WhatRetentionDeletedOnAFullDiskIsNotMissed) {
   options_.recovery_point = log_->flushed_end_offset();
   options_.expects_manifest = true;
   files_.faults().full = files_.faults().names_need_space = true;
+  // btrfs keeps its last metadata space for removals.
+  files_.set_hook([](MemoryFileSystem::Op op, const std::string&) {
+    return op == MemoryFileSystem::Op::kTruncate ? absl::ResourceExhaustedError("full")
+                                                 : absl::OkStatus();
+  });
   const auto removal = log_->DeleteOldSegments({.retention_ms = 100, .bound = Offset(4)}, 5000);
   ASSERT_TRUE(removal.ok()) << removal.status();
   ASSERT_TRUE(removal->Run().ok());

@@ -91,6 +91,22 @@ def test_space_is_freed(fixture, loop_disk, kind, way, restart):
     check_is_freed(node, disk)
 
 
+@pytest.mark.parametrize("way", ["retention-ms", "trim"])
+def test_space_is_freed_although_unflushed_records_cannot_be_written_again(fixture, loop_disk, kind,
+                                                                           way):
+    node = fixture.node(extra=[RETENTION])
+    disk = loop_disk(node.data, kind, 300)
+    node.start()
+    create(node, "t", "-p", "1", "-c", "quorate.durability=os")
+    produce_lines(node, "small", ["before"])
+    flood(node, disk)
+    node.kill()
+    fill(disk)
+    check(len(consume_lines(node.start(), "t")) >= 20_000, "records are lost")
+    on(node, *WAYS[way])
+    check_is_freed(node, disk)
+
+
 @pytest.mark.parametrize("way", ["delete", "delete-now", "retention-ms"])
 def test_many_partitions_do_not_exhaust_the_reserve(fixture, loop_disk, kind, way):
     node = fixture.node(extra=[RETENTION])
