@@ -70,6 +70,13 @@ class KeepTest : public ::testing::Test {
     loop_.RunPosted();
   }
 
+  void RejectRenames() {
+    files_.set_hook([](MemoryFileSystem::Op op, const std::string&) {
+      return op == MemoryFileSystem::Op::kRename ? absl::ResourceExhaustedError("full")
+                                                 : absl::OkStatus();
+    });
+  }
+
   const LogName old_{"t", PartitionIndex(0), Uuid({1})};
   const LogName new_{"t", PartitionIndex(0), Uuid({2})};
   std::set<Uuid> existing_;
@@ -169,23 +176,45 @@ TEST_F(KeepTest, ALogOfADeletedTopicThatIsFoundAtTheStartIsKept) {
 
 TEST_F(KeepTest, ALogThatCannotBeMovedStaysWholeForItsTopic) {
   std::unique_ptr<Log> log = Filled(old_, 5);
-  files_.set_hook([](MemoryFileSystem::Op op, const std::string&) {
-    return op == MemoryFileSystem::Op::kRename ? absl::ResourceExhaustedError("no descriptors")
-                                               : absl::OkStatus();
-  });
+  RejectRenames();
   Delete(old_, std::move(log), 5);
   files_.set_hook(nullptr);
+  loop_.Advance(kRemoveAgain);
   EXPECT_EQ(Open(new_).log->end_offset(), Offset(0));
   manager_->remover().Remove(new_, nullptr);
   EXPECT_EQ(Open(old_).log->end_offset(), Offset(5));
 }
 
+TEST_F(KeepTest, ALogThatCannotBeKeptNowIsKeptLaterAndCanBePurged) {
+  std::unique_ptr<Log> log = Filled(old_, 5);
+  RejectRenames();
+  Delete(old_, std::move(log), 5);
+  loop_.Advance(std::chrono::seconds(3));
+  files_.set_hook(nullptr);
+  loop_.Advance(std::chrono::seconds(3));
+  EXPECT_EQ(manager_->restorable().All().size(), 1U);
+  manager_->restorable().SetDeletedTopics({});
+  loop_.RunPosted();
+  EXPECT_FALSE(files_.Exists("/d/" + KeptDirectoryName(old_.id())));
+}
+
+TEST_F(KeepTest, ARestoreUnderAnotherNameWaitsUntilTheLogIsKept) {
+  std::unique_ptr<Log> log = Filled(old_, 5);
+  RejectRenames();
+  Delete(old_, std::move(log), 5);
+  Offset end = kNoOffset;
+  manager_->opener().Open({"u", old_.partition, old_.topic_id}, LogConfig(), Uuid(),
+                          [&](const auto& opened) { end = opened.value().log->end_offset(); });
+  loop_.Advance(std::chrono::seconds(3));
+  EXPECT_EQ(end, kNoOffset);
+  files_.set_hook(nullptr);
+  loop_.Advance(std::chrono::seconds(3));
+  EXPECT_EQ(end, Offset(5));
+}
+
 TEST_F(KeepTest, ALogThatCannotBeRemovedNowIsRemovedLater) {
   std::unique_ptr<Log> log = Filled(old_, 5);
-  files_.set_hook([](MemoryFileSystem::Op op, const std::string&) {
-    return op == MemoryFileSystem::Op::kRename ? absl::ResourceExhaustedError("no descriptors")
-                                               : absl::OkStatus();
-  });
+  RejectRenames();
   manager_->remover().Remove(old_, std::move(log));
   loop_.Advance(std::chrono::seconds(3));
   EXPECT_TRUE(files_.Exists("/d/" + old_.DirectoryName()));

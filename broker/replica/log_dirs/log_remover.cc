@@ -94,13 +94,13 @@ struct LogRemover::Job {
 
 void LogRemover::Remove(const LogName& name, std::unique_ptr<Log> log) {
   places_.names.Run(name.DirectoryName(), [this, name, log = std::move(log)]() mutable {
-    LeaveForGood(name, Fate::kRemove, std::move(log));
+    LeaveForGood(name, {Fate::kRemove, std::move(log)});
   });
 }
 
 void LogRemover::SetAside(const LogName& name, std::unique_ptr<Log> log) {
   places_.names.Run(name.DirectoryName(), [this, name, log = std::move(log)]() mutable {
-    LeaveForGood(name, Fate::kSetAside, std::move(log));
+    LeaveForGood(name, {Fate::kSetAside, std::move(log)});
   });
 }
 
@@ -114,15 +114,10 @@ void LogRemover::SetAsideDamaged(const LogName& name) {
 
 void LogRemover::Keep(const LogName& name, std::unique_ptr<Log> log, Offset high_watermark) {
   awaiting_keep_.try_emplace(name.id());
-  places_.names.Run(name.DirectoryName(), [this, name, high_watermark,
-                                           log = std::move(log)]() mutable {
-    Start(name, {Fate::kKeep, std::move(log), high_watermark}, [this, name](const absl::Status&) {
-      const auto waiting = awaiting_keep_.extract(name.id());
-      places_.names.Finish(name.DirectoryName());
-      if (waiting.empty()) return;
-      for (Task& task : waiting.mapped()) std::move(task)();
-    });
-  });
+  places_.names.Run(name.DirectoryName(),
+                    [this, name, high_watermark, log = std::move(log)]() mutable {
+                      LeaveForGood(name, {Fate::kKeep, std::move(log), high_watermark});
+                    });
 }
 
 bool LogRemover::AwaitKeeping(const TopicPartition& partition, Task* task) {
@@ -145,7 +140,7 @@ void LogRemover::SetAsideUnassigned(const std::function<bool(const std::string&)
     Task leave = [this, name, directory_name, whole_elsewhere] {
       LogDirectory* const directory = places_.catalogue.DirectoryOf(directory_name);
       if (name.topic_id.is_zero() || directory == nullptr)
-        return LeaveForGood(name, Fate::kSetAside);
+        return LeaveForGood(name, {Fate::kSetAside});
       directory->Submit(
           DiskJob::kFiles,
           [files = places_.env.file_system, path = directory->path() + "/" + directory_name] {
@@ -155,7 +150,7 @@ void LogRemover::SetAsideUnassigned(const std::function<bool(const std::string&)
             const bool is_spare =
                 found.ok() && found->first == name.topic_id &&
                 whole_elsewhere(name.topic, name.partition, found->second) == name.topic_id;
-            LeaveForGood(name, is_spare ? Fate::kRemove : Fate::kSetAside);
+            LeaveForGood(name, {is_spare ? Fate::kRemove : Fate::kSetAside});
           });
     };
     places_.names.Run(
@@ -171,17 +166,27 @@ void LogRemover::SetAsideUnassigned(const std::function<bool(const std::string&)
   }
 }
 
-void LogRemover::LeaveForGood(const LogName& name, Fate fate, std::unique_ptr<Log> log) {
-  Start(name, {fate, std::move(log)}, [this, name, fate](const absl::Status& left) {
+void LogRemover::LeaveForGood(const LogName& name, Leaving leaving) {
+  const Fate fate = leaving.fate;
+  const Offset high_watermark = leaving.high_watermark;
+  Start(name, std::move(leaving), [this, name, fate, high_watermark](const absl::Status& left) {
     const std::string directory_name = name.DirectoryName();
-    if (left.ok() && !places_.closed && places_.catalogue.HasSpares(directory_name)) {
+    if (absl::IsResourceExhausted(left) && !places_.closed) {
+      places_.env.loop->RunAfter(kRemoveAgain,
+                                 places_.guard.Wrap([this, name, fate, high_watermark] {
+                                   LeaveForGood(name, {fate, nullptr, high_watermark});
+                                 }));
+    } else if (fate == Fate::kKeep) {
+      const auto waiting = awaiting_keep_.extract(name.id());
+      places_.names.Finish(directory_name);
+      if (waiting.empty()) return;
+      for (Task& task : waiting.mapped()) std::move(task)();
+    } else if (left.ok() && !places_.closed && places_.catalogue.HasSpares(directory_name)) {
       places_.catalogue.PromoteSpare(directory_name);
-      return LeaveForGood(name, Fate::kSetAside);
+      LeaveForGood(name, {Fate::kSetAside});
+    } else {
+      places_.names.Finish(directory_name);
     }
-    if (!absl::IsResourceExhausted(left) || places_.closed)
-      return places_.names.Finish(directory_name);
-    places_.env.loop->RunAfter(
-        kRemoveAgain, places_.guard.Wrap([this, name, fate] { LeaveForGood(name, fate); }));
   });
 }
 

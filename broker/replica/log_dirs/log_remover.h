@@ -97,7 +97,7 @@ class LogRemover {
   struct Job;
 
   // Start, again and again while resources are short; finishes the name's operation.
-  void LeaveForGood(const LogName& name, Fate fate, std::unique_ptr<Log> log = nullptr);
+  void LeaveForGood(const LogName& name, Leaving leaving);
   std::string NameAfterLeaving(const LogName& name, Fate fate) const;
   // The log stays in a directory that has failed, until that returns or the next start finds it.
   // The next log of its name begins where the metadata says.
