@@ -1,11 +1,14 @@
 #include "controller/access_control.h"
 
+#include <algorithm>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "base/check.h"
 #include "base/status_macros.h"
+#include "controller/token_control.h"
 #include "metadata/acls.h"
 #include "metadata/kinds.h"
 #include "metadata/users.h"
@@ -31,12 +34,17 @@ AclFilter FilterOf(const pb::AclFilter& in) {
   return filter;
 }
 
+std::optional<pb::MetadataRecord> FindCredential(const MetadataImage& image,
+                                                 const std::string& user,
+                                                 ScramMechanism mechanism) {
+  return FindEntry(image, pb::MetadataRecord::kUserCredential,
+                   KeyOfCredential(RecordOf(user, mechanism, std::nullopt).user_credential()));
+}
+
 // `quorate user set` gives both mechanisms one salt, which shows that they were set together.
 void SupersedeOtherMechanisms(const pb::UserCredentialRecord& newest, ChangeSet* changes) {
   for (const ScramMechanism mechanism : kScramMechanisms) {
-    const std::string key =
-        KeyOfCredential(RecordOf(newest.user(), mechanism, std::nullopt).user_credential());
-    auto other = FindEntry(changes->image(), pb::MetadataRecord::kUserCredential, key);
+    auto other = FindCredential(changes->image(), newest.user(), mechanism);
     if (!other) continue;
     const bool is_superseded = other->user_credential().salt() != newest.salt();
     if (other->user_credential().superseded() == is_superseded) continue;
@@ -88,6 +96,13 @@ absl::Status AccessControl::AlterUsers(const pb::AlterUsersRequest& request,
                                                      stored->user_credential().superseded());
     Q_RETURN_IF_ERROR(changes->AddEntry(record, quorum));
     if (!credential.gone() && !renews_both) SupersedeOtherMechanisms(credential, changes);
+  }
+  for (const pb::UserCredentialRecord& credential : request.credentials()) {
+    const auto is_left = [&](ScramMechanism mechanism) {
+      return FindCredential(changes->image(), credential.user(), mechanism).has_value();
+    };
+    if (!rejected.contains(credential.user()) && std::ranges::none_of(kScramMechanisms, is_left))
+      RemoveTokensOf("User:" + credential.user(), changes);
   }
   return absl::OkStatus();
 }

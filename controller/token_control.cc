@@ -49,6 +49,16 @@ absl::StatusOr<pb::DelegationTokenRecord> AlterTokenEntry(const pb::AlterTokenRe
   return token;
 }
 
+void RemoveTokensOf(const std::string& principal, ChangeSet* changes) {
+  for (pb::MetadataRecord& record :
+       EntriesOfKind(changes->image(), pb::MetadataRecord::kDelegationToken)) {
+    pb::DelegationTokenRecord& token = *record.mutable_delegation_token();
+    if (token.owner() != principal && token.requester() != principal) continue;
+    token.set_gone(true);
+    changes->Add(record);
+  }
+}
+
 void RemoveExpiredTokens(WallMillis now, ChangeSet* changes) {
   for (pb::MetadataRecord& record :
        EntriesOfKind(changes->image(), pb::MetadataRecord::kDelegationToken)) {

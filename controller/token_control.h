@@ -5,6 +5,8 @@
 // Pure. Source: KIP-48, KIP-373.
 #pragma once
 
+#include <string>
+
 #include "base/random.h"
 #include "controller/change_set.h"
 #include "controller/controller_config.h"
@@ -20,6 +22,8 @@ absl::StatusOr<pb::DelegationTokenRecord> AlterTokenEntry(const pb::AlterTokenRe
                                                           WallMillis now, Random& random,
                                                           ChangeSet* changes);
 
+// Revokes the tokens that `principal` owns, or has requested and so knows the password of.
+void RemoveTokensOf(const std::string& principal, ChangeSet* changes);
 void RemoveExpiredTokens(WallMillis now, ChangeSet* changes);
 
 }  // namespace quorate

@@ -54,6 +54,16 @@ TEST_F(TokenControlTest, OnlyTheOwnerAndRenewersRevoke) {
   EXPECT_EQ(Alter(Request::RENEW, "owner", -1, 1001), kDelegationTokenNotFound);
 }
 
+TEST_F(TokenControlTest, ATokenGoesWithItsOwnerOrRequester) {
+  for (const char* const user : {"User:owner", "User:admin"}) {
+    RemoveTokensOf("User:renewer", &changes_);
+    EXPECT_EQ(Alter(Request::RENEW, "owner", -1, 1001), kNone);
+    RemoveTokensOf(user, &changes_);
+    EXPECT_EQ(Alter(Request::RENEW, "owner", -1, 1001), kDelegationTokenNotFound);
+    EXPECT_EQ(Alter(Request::CREATE, "admin", INT64_MAX, 1000), kNone);
+  }
+}
+
 TEST_F(TokenControlTest, OnlyExpiredTokensAreRemoved) {
   RemoveExpiredTokens(1099, &changes_);
   EXPECT_EQ(Alter(Request::RENEW, "owner", -1, 1100), kDelegationTokenExpired);

@@ -11,7 +11,6 @@
 #include "absl/strings/str_join.h"
 #include "admin/acls.h"
 #include "admin/nodes.h"
-#include "admin/tokens.h"
 #include "admin/users.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
@@ -146,18 +145,6 @@ int SetUser(const UserOptions& options) {
   return HandleOpenConnections(**client, options);
 }
 
-void WarnOfTokens(BrokerChannel& broker, const std::string& user) {
-  pb::NodeQuestion question;
-  question.mutable_describe_token_key();
-  // Older brokers would close the connection on a token request.
-  const auto key = AskNode(broker, question);
-  if (!key.ok() || key->token_key().fingerprint().empty()) return;
-  const auto tokens = DescribeTokens(broker);
-  if (tokens.ok() && std::ranges::count(*tokens, user, &DelegationToken::owner) == 0) return;
-  SayOnStderr("warning: any delegation tokens of " + Printable(user) +
-              " stay valid; revoke them, or remove the user's ACLs");
-}
-
 int DeleteUser(const UserOptions& options) {
   constexpr char kWhat[] = "user not deleted";
   const auto client = AdminClient::Connect(options.client.access, options.client.timeout_ms);
@@ -169,7 +156,6 @@ int DeleteUser(const UserOptions& options) {
       HandleOpenConnections(**client, options);  // The user may have been deleted before.
     return code;
   }
-  WarnOfTokens(**client, options.name);
   if (options.dry_run) {
     PrintUserChange(options, "delete", "Would delete user " + Printable(options.name));
     return HandleOpenConnections(**client, options);
@@ -219,7 +205,8 @@ void RegisterUserCommands(Command app) {
           "Also accept the old password for this long (30m, 1h), while applications switch to the "
           "new one");
   set.Footer("Examples:\n  quorate user set alice\n  quorate user set billing --password-file pw");
-  auto [remove, remove_options] = add("delete", "Delete a user's credentials", &DeleteUser);
+  auto [remove, remove_options] =
+      add("delete", "Delete a user's credentials and delegation tokens", &DeleteUser);
   remove.Add("user,--user", &remove_options->name, "The user's name").Required();
   remove.AddFlag("-y,--yes", &remove_options->yes, "Do not ask for confirmation");
   constexpr char kDisconnect[] = "Also close the user's open connections";

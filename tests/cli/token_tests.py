@@ -33,6 +33,18 @@ def test_token_authenticates_as_its_owner_until_it_is_revoked(fixture):
         check(secret not in output, "a secret is shown or stored")
 
 
+def test_deleting_a_user_revokes_its_tokens(fixture):
+    site = Site(fixture)
+    site.run(None, "user set ann")
+    token = site.run("ann", "token create")
+    site.run("bob", "token create")
+    site.run(None, "user set ann")
+    site.run(token, "topic list")
+    site.run(None, "user delete ann")
+    site.run(token, "topic list", 2)
+    check(len(site.ids("bob")) == 1, "another user's token is gone")
+
+
 def test_token_acls_and_expiry(fixture):
     site = Site(fixture)
     allow = "kafka-acls --add --allow-principal User:{} --operation {} {}".format
@@ -53,8 +65,6 @@ def test_token_acls_and_expiry(fixture):
         shows(site.run("eve", f"token {verb} {first}", 1), "DELEGATION_TOKEN_OWNER_MISMATCH")
     shows(site.run("ann", f"token expire {first} --after 5d", 1), "already expires sooner")
     shows(site.run("ann", "token create --renewer bob,eve", 2), "repeat the option")
-    site.run(None, "user set ann")
-    shows(site.run(None, "user delete ann --dry-run", None), "tokens of ann stay valid")
     site.run("ann", f"token expire {first} --after 1s")
     eventually(lambda: first not in site.ids("ann"), "not removed")
     other = fixture.node("other", node_id=2, controller=site.node, extra=site.acls).start()
