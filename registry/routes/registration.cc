@@ -214,6 +214,10 @@ Body TestCompatibility(const RouteInput& in, RegistryOutcome* outcome) {
     return DescribeVerdict(in, {std::string(request.defect.message())});
   }
   if (!is_parsed) return DescribeVerdict(in, {});
+  if (const absl::Status supported = CheckConfigIsSupported(in);
+      !supported.ok() && FindEqual(in, all, request.schema) == nullptr) {
+    return DescribeVerdict(in, {std::string(supported.message())});
+  }
   return DescribeVerdict(
       in, Conflicts(in, versions, request.schema, CompatibilityOf(in.state, in.subject),
                     &outcome->referenced_subjects));

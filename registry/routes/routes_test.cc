@@ -220,6 +220,8 @@ TEST_F(RoutesTest, NoSchemaIsAddedWithoutTheRulesOfAStoredConfig) {
     config.unknown_members = {{"defaultRuleSet", R"({"domainRules":[{"type":"ENCRYPT"}]})"}};
     Append(ConfigRecord(subject, config));
     EXPECT_EQ(Register("new", "\"int\""), "42205");
+    EXPECT_EQ(Call("POST", "/compatibility/subjects/new/versions", SchemaBody("\"int\"")),
+              R"({"is_compatible":false})");
     EXPECT_EQ(Register("s", empty), known);
     Call("DELETE", subject.empty() ? "/config" : "/config/new");
   }
