@@ -10,6 +10,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "base/printable.h"
+#include "metadata/directory_note.h"
 #include "node/config/initial_controllers.h"
 #include "node/config/relative_paths.h"
 #include "node/node_directory.h"
@@ -44,14 +45,7 @@ absl::Status FormattingRecord::CheckMayFormat(FileSystem& files) const {
   if (path_.empty()) return absl::OkStatus();
   const std::vector<std::string> lines = absl::StrSplit(
       files.ReadFile(path_, kMaxRecordBytes).value_or(config_.Text(kClusterIdKey)), '\n');
-  if (formatted > 0) {
-    const auto lost = std::ranges::find_first_of(empty, lines);
-    if (lost == empty.end()) return absl::OkStatus();
-    return absl::FailedPreconditionError(absl::StrFormat(
-        "%s is empty, and it has had data before. Check that it is mounted. If its disk was "
-        "replaced, run `rm -f %s`, and start the node again",
-        *lost, ShellWord(path_)));
-  }
+  if (formatted > 0) return CheckMayAdd(files, empty, lines);
   std::string why;
   if (files.Exists(path_)) {
     why = "it has had data before";
@@ -69,9 +63,32 @@ absl::Status FormattingRecord::CheckMayFormat(FileSystem& files) const {
                       WaysToFormat(lines.front())));
 }
 
-std::string FormattingRecord::WaysToFormat(const std::string& cluster_id) const {
+bool FormattingRecord::HasAllSettingsInFile() const {
   const auto is_override = [](const auto& one) { return one.second == "--override"; };
-  if (file_.empty() || std::ranges::any_of(config_.origins, is_override)) {
+  return !file_.empty() && std::ranges::none_of(config_.origins, is_override);
+}
+
+absl::Status FormattingRecord::CheckMayAdd(FileSystem& files, const std::vector<std::string>& empty,
+                                           const std::vector<std::string>& recorded) const {
+  const auto has_served = [&files](const std::string& directory) {
+    return files.Exists(directory + "/" + kDirectoryNoteName);
+  };
+  // Version 0.3.0 kept no record. A new container has none either, and may have a new volume.
+  const bool is_unrecorded = !files.Exists(path_) && HasAllSettingsInFile() &&
+                             access(directory_.c_str(), W_OK) == 0 &&
+                             std::ranges::any_of(config_.AllDirectories(), has_served);
+  const auto lost = is_unrecorded ? empty.begin() : std::ranges::find_first_of(empty, recorded);
+  if (lost == empty.end()) return absl::OkStatus();
+  return absl::FailedPreconditionError(absl::StrFormat(
+      "%s is empty, and it %s had data before. Check that it is mounted. If its disk is new, run "
+      "`%s`, and start the node again",
+      *lost, is_unrecorded ? "may have" : "has",
+      HasAllSettingsInFile() ? "quorate format --auto -c " + ShellWord(file_)
+                             : "rm -f " + ShellWord(path_)));
+}
+
+std::string FormattingRecord::WaysToFormat(const std::string& cluster_id) const {
+  if (!HasAllSettingsInFile()) {
     return absl::StrFormat(
         "If the data is gone for good, create the node's container again, or run `rm -f %s`",
         ShellWord(path_));

@@ -8,6 +8,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "absl/status/status.h"
 #include "base/file_system.h"
@@ -34,6 +35,10 @@ class FormattingRecord {
   absl::Status Write(FileSystem& files) const;
 
  private:
+  bool HasAllSettingsInFile() const;
+  // CheckMayFormat for a node that has formatted directories too.
+  absl::Status CheckMayAdd(FileSystem& files, const std::vector<std::string>& empty,
+                           const std::vector<std::string>& recorded) const;
   std::string WaysToFormat(const std::string& cluster_id) const;
 
   const ServerConfig& config_;

@@ -54,6 +54,16 @@ TEST_F(SafeDefaultsTest, OnlyANodeThatNeverHadDataFormatsAllItsDirectories) {
             std::string::npos);
 }
 
+TEST_F(SafeDefaultsTest, ANodeThatHasServedWithoutARecordFormatsNoFurtherDirectory) {
+  const ServerConfig config = Build("").value();
+  const FormattingRecord record(config, "/tmp/f");
+  Format("/a");
+  EXPECT_EQ(record.CheckMayFormat(files_), absl::OkStatus());
+  ASSERT_TRUE(files_.WriteFileAtomically("/a/.metadata-note", "").ok());
+  EXPECT_NE(record.CheckMayFormat(files_).message().find("`quorate format --auto -c /tmp/f`"),
+            std::string::npos);
+}
+
 TEST_F(SafeDefaultsTest, ANodeThatCannotKnowWhetherItHadDataFormatsNothing) {
   const std::string by_init = "quorate.relative.paths=config-file\nquorate.cluster.id=main\n";
   const auto may_format = [this](const std::string& more) {

@@ -53,7 +53,7 @@ void RegisterServerCommand(Command app) {
   AddNodeOptions(server, options.get());
   server.AddFlag("--format-new", &options->formats,
                  "Format a new node or an added disk with quorate.cluster.id, $CLUSTER_ID or a "
-                 "fixed default id, but not a node that has lost all its directories. A controller "
+                 "fixed default id, but not a directory that has lost its data. A controller "
                  "of a dynamic quorum first waits for its peers");
   server.OnRun([options] { return Server(*options); });
   server.Footer(
