@@ -43,6 +43,8 @@ absl::StatusOr<BrokerHealthView> DescribeBrokerHealth(BrokerChannel& any) {
   }
   for (const auto& disk : quorum.controller_disks())
     AddControllerDisk(disk, &view.controller_disks);
+  for (const auto& wait : quorum.restart_waits())
+    view.restart_waits[wait.node_id()] = wait.waits_for();
   return view;
 }
 

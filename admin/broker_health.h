@@ -45,6 +45,8 @@ struct BrokerHealthView {
   int32_t controller = -1;  // the active one; without one, there are no `brokers`
   std::map<int32_t, BrokerHealth> brokers;
   ControllerDisks controller_disks = {};
+  // By node: what its restart waits for, besides what the metadata shows.
+  std::map<int32_t, std::string> restart_waits = {};
 };
 
 // Asks through any broker. ERRORS: as BrokerChannel; REQUEST_TIMED_OUT if no controller responds;

@@ -125,6 +125,7 @@ QuorumView ViewOfStatus(const pb::QuorumStatusResponse& response) {
     out.lag = replica.lag();
     out.last_fetch_age_ms = replica.last_fetch_age_ms();
     out.last_caught_up_age_ms = replica.last_caught_up_age_ms();
+    out.unreachable_ms = replica.unreachable_ms();
   }
   view.forked_nodes.insert(response.forked_nodes().begin(), response.forked_nodes().end());
   view.voter_count = static_cast<size_t>(std::max(response.voter_count(), 0));

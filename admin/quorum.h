@@ -26,6 +26,7 @@ struct QuorumReplicaView {
   int64_t lag = 0;
   int64_t last_fetch_age_ms = -1;
   int64_t last_caught_up_age_ms = -1;
+  int64_t unreachable_ms = 0;  // how long it has not responded at `address`; brokers do not tell it
 };
 
 // The role of a first voter that waits for other nodes before it formats its directories.

@@ -75,9 +75,10 @@ absl::Status BackupWriter::LoadBase() {
           "the previous backup has the SCRAM credentials, but this one omits them; to keep them, "
           "add --credentials-key");
     for (const pb::BackupPartition& partition : newest->partitions())
-      newest_ids_.insert(partition.topic_id());
-    if (!newest_ids_.empty())
-      newest_ids_.insert(newest->log_directory_ids().begin(), newest->log_directory_ids().end());
+      newest_topic_ids_.insert(partition.topic_id());
+    newest_.set_first_batch(newest->first_batch());
+    newest_.set_metadata_index(newest->metadata_index());
+    *newest_.mutable_log_directory_ids() = newest->log_directory_ids();
     if (!options_.is_full) manifest_ = *std::move(newest);
     break;
   }
@@ -114,10 +115,9 @@ absl::Status BackupWriter::Note(const absl::Status& status) {
 }
 
 // Otherwise a timer would back up a reinstalled, empty cluster, and prune the backups that matter.
-absl::Status BackupWriter::CheckRelated(const pb::BackupManifest& wanted,
-                                        const PortableMetadata& metadata) const {
-  const auto is_known = [this](const std::string& id) { return newest_ids_.contains(id); };
-  if (newest_ids_.empty() || std::ranges::any_of(metadata.log_directory_ids, is_known) ||
+absl::Status BackupWriter::CheckRelated(const pb::BackupManifest& wanted) const {
+  const auto is_known = [this](const std::string& id) { return newest_topic_ids_.contains(id); };
+  if (newest_topic_ids_.empty() || AreOfOneCluster(newest_, wanted) ||
       std::ranges::any_of(wanted.partitions(), is_known, &pb::BackupPartition::topic_id))
     return absl::OkStatus();
   return absl::FailedPreconditionError(
@@ -129,11 +129,10 @@ absl::Status BackupWriter::CheckRelated(const pb::BackupManifest& wanted,
 absl::Status BackupWriter::Begin(pb::BackupManifest wanted, const PortableMetadata& metadata) {
   Q_RETURN_IF_ERROR(Flush());
   Q_RETURN_IF_ERROR(Note(repository_.Claim(wanted.cluster_id())));
-  Q_RETURN_IF_ERROR(Note(CheckRelated(wanted, metadata)));
+  for (const std::string& id : metadata.log_directory_ids) wanted.add_log_directory_ids(id);
+  Q_RETURN_IF_ERROR(Note(CheckRelated(wanted)));
   // Two restores of one backup have the same topic ids and epochs, but not the same records.
-  const bool is_same_cluster =
-      std::ranges::any_of(manifest_.log_directory_ids(),
-                          [&](const auto& id) { return metadata.log_directory_ids.contains(id); });
+  const bool is_same_cluster = AreOfOneCluster(manifest_, wanted);
   std::map<std::pair<std::string, int32_t>, pb::BackupPartition*> copied;
   for (pb::BackupPartition& partition : *manifest_.mutable_partitions()) {
     if (is_same_cluster) copied[{partition.topic_id(), partition.partition()}] = &partition;
@@ -157,7 +156,6 @@ absl::Status BackupWriter::Begin(pb::BackupManifest wanted, const PortableMetada
   wanted.set_version(kBackupFormatVersion);
   wanted.set_order_ms(std::max({wanted.time_ms(), newest_order_ms_ + 1, manifest_.order_ms()}));
   wanted.set_is_full(manifest_.is_full());
-  for (const std::string& id : metadata.log_directory_ids) wanted.add_log_directory_ids(id);
   manifest_ = std::move(wanted);
   return absl::OkStatus();
 }

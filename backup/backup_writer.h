@@ -77,8 +77,7 @@ class BackupWriter {
   BackupWriter(BackupRepository* repository, BackupOptions options)
       : repository_(*repository), options_(std::move(options)), jobs_(options_.pool) {}
   absl::Status LoadBase();
-  absl::Status CheckRelated(const pb::BackupManifest& wanted,
-                            const PortableMetadata& metadata) const;
+  absl::Status CheckRelated(const pb::BackupManifest& wanted) const;
   absl::Status DropLostChunks();
   absl::Status UploadPending();
   // Remembers an error as permanent.
@@ -89,8 +88,8 @@ class BackupWriter {
   std::unique_ptr<StoreLock> lock_;
   pb::BackupManifest manifest_;
   int64_t newest_order_ms_ = 0;
-  std::set<std::string>
-      newest_ids_;  // of that backup's topics and log directories, if it has topics
+  pb::BackupManifest newest_;  // only what identifies that backup's cluster
+  std::set<std::string> newest_topic_ids_;
   bool has_begun_ = false;
   // The last chunk of pending_partition_, which is not uploaded yet.
   pb::BackupPartition* pending_partition_ = nullptr;

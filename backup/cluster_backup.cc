@@ -109,6 +109,7 @@ absl::Status ClusterBackup::TakeCut(BrokerClients& brokers) {
   wanted.set_cluster_id(cut_.cluster_id());
   wanted.set_time_ms(cut_.time_ms());
   wanted.set_metadata_index(cut_.metadata_index());
+  wanted.set_first_batch(cut_.first_batch());
   wanted.set_metadata_level(FeatureLevel(image, kMetadataLevelFeature, 0));
   for (const pb::PartitionCut& at : cut_.partitions()) {
     const TopicImage* const topic =

@@ -1,6 +1,5 @@
 #include "backup/complete_backups.h"
 
-#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <utility>
@@ -26,11 +25,6 @@ LogStarts StartsAboveRecords(const pb::BackupManifest& older, const pb::BackupMa
       above.insert(*start);
   }
   return above;
-}
-
-bool AreOfOneCluster(const pb::BackupManifest& one, const pb::BackupManifest& other) {
-  return std::ranges::find_first_of(one.log_directory_ids(), other.log_directory_ids()) !=
-         one.log_directory_ids().end();
 }
 
 }  // namespace

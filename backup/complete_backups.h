@@ -1,8 +1,8 @@
 // backup/complete_backups.h
 //
 // A restore with --topic leaves the other topics empty at their end offsets, so the backups of the
-// new cluster lack those records. The manifests show that: the first backup with other log
-// directories has a partition that begins exactly where it ends in the restored backup. Once
+// new cluster lack those records. The manifests show that: the first backup of
+// another cluster has a partition that begins exactly where it ends in the restored backup. Once
 // retention has moved that log start, it would have deleted the missing records too.
 //
 // Calls BLOCK.

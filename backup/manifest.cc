@@ -98,6 +98,16 @@ int64_t RecordBytes(const pb::BackupManifest& manifest) {
   return bytes;
 }
 
+bool AreOfOneCluster(const pb::BackupManifest& older, const pb::BackupManifest& newer) {
+  // quorate.initial.controllers gives a new cluster the old directory ids, but not the old log.
+  const bool has_same_log = older.first_batch() != 0 && newer.first_batch() != 0
+                                ? older.first_batch() == newer.first_batch()
+                                : older.metadata_index() <= newer.metadata_index();
+  return has_same_log &&
+         std::ranges::find_first_of(older.log_directory_ids(), newer.log_directory_ids()) !=
+             older.log_directory_ids().end();
+}
+
 bool MayHoldDeletedRecords(const pb::BackupPartition& partition) {
   return partition.is_compacted_since() || partition.is_trimmed_since();
 }

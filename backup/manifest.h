@@ -32,6 +32,9 @@ int64_t CopiedEnd(const pb::BackupPartition& partition);
 int64_t ChunkBytes(const pb::BackupPartition& partition);
 int64_t RecordBytes(const pb::BackupManifest& manifest);
 
+// False if the cluster was formatted or restored in between, whatever its id.
+bool AreOfOneCluster(const pb::BackupManifest& older, const pb::BackupManifest& newer);
+
 // Whether its chunks may hold records that the source had deleted by the time of the cut.
 bool MayHoldDeletedRecords(const pb::BackupPartition& partition);
 void AddSetting(const std::string& name, const std::string& value, pb::BackupManifest* manifest);

@@ -31,6 +31,22 @@ TEST_F(ManifestTest, NamesSizesAndOffsetsAreValidated) {
   }
 }
 
+TEST_F(ManifestTest, AClusterIsKnownByItsDirectoriesAndItsMetadataLog) {
+  const auto of = [](const std::string& directory, uint64_t first_batch, int64_t index) {
+    pb::BackupManifest manifest;
+    manifest.add_log_directory_ids(directory);
+    manifest.set_first_batch(first_batch);
+    manifest.set_metadata_index(index);
+    return manifest;
+  };
+  EXPECT_TRUE(AreOfOneCluster(of("a", 7, 10), of("a", 7, 20)));
+  EXPECT_FALSE(AreOfOneCluster(of("a", 7, 10), of("b", 7, 20)));
+  EXPECT_FALSE(AreOfOneCluster(of("a", 7, 10), of("a", 8, 20)));
+  // Backups of 0.3.0 do not name the log.
+  EXPECT_TRUE(AreOfOneCluster(of("a", 0, 10), of("a", 8, 20)));
+  EXPECT_FALSE(AreOfOneCluster(of("a", 0, 10), of("a", 8, 5)));
+}
+
 TEST_F(ManifestTest, ALaterBackupIsTheNewestEvenIfTheClockWentBack) {
   RestoreSource source = SampleSource({0}, 1);
   ASSERT_TRUE(WriteBackupOf(source, NewWriter().get()).ok());

@@ -357,6 +357,14 @@ void ControllerService::DescribeQuorumNow(const absl::Status& confirmed,
   ToProto(status, response.mutable_status());
   response.set_wall_time_ms(c_.clock_->WallNow());
   c_.reports_.AddTo(&response);
+  for (const QuorumReplicaStatus& replica : status.replicas) {
+    const std::string obstacle =
+        c_.turns_.ObstacleFor(replica.node, {}, c_.committed(), status, c_.loop_->Now());
+    if (obstacle.empty()) continue;
+    Response::RestartWait& wait = *response.add_restart_waits();
+    wait.set_node_id(replica.node.value());
+    wait.set_waits_for(obstacle);
+  }
   Reply(*call, std::move(response));
 }
 

@@ -40,19 +40,31 @@ std::set<NodeId> RestartTurns::JustStarted(MonoTime now) const {
 }
 
 std::string RestartTurns::ObstacleFor(NodeId node, const RestartCheck& check,
-                                      const MetadataImage& image, MonoTime now) const {
-  if (turn_ && !turn_->is_away) return absl::StrFormat("node %d is stopping", turn_->node.value());
+                                      const MetadataImage& image, const QuorumStatus& quorum,
+                                      MonoTime now) const {
+  const bool is_held = turn_ && now < turn_->until;
+  if (is_held && turn_->node == node) return "";
+  if (is_held && !turn_->is_away)
+    return absl::StrFormat("node %d is stopping", turn_->node.value());
   for (const auto& [id, broker] : image.brokers()) {
     if (id != node && broker.in_controlled_shutdown && !broker.fenced)
       return absl::StrFormat("node %d is stopping", id.value());
   }
   if (!check.waits_for.empty()) return check.waits_for;
-  if (turn_) return absl::StrFormat("node %d is restarting", turn_->node.value());
+  if (is_held) return absl::StrFormat("node %d is restarting", turn_->node.value());
   for (const NodeId id : JustStarted(now)) {
     if (id != node && image.IsUnfenced(id))
       return absl::StrFormat("broker %d has just started", id.value());
   }
-  return "";
+  const auto is_unreachable = [](const QuorumReplicaStatus& one) {
+    return one.unreachable_ms > 0 && KeepsUp(one.last_caught_up_age_ms);
+  };
+  const auto self = std::ranges::find(quorum.replicas, node, &QuorumReplicaStatus::node);
+  if (self == quorum.replicas.end() || !self->voter || self->unreachable_ms > 0) return "";
+  const auto lost = std::ranges::find_if(quorum.replicas, is_unreachable);
+  if (lost == quorum.replicas.end()) return "";
+  return absl::StrFormat("controller %d cannot vote, because it does not respond at its address",
+                         lost->node.value());
 }
 
 RestartCheck RestartTurns::Take(NodeId node, const MetadataImage& image, const QuorumStatus& quorum,
@@ -70,7 +82,7 @@ RestartCheck RestartTurns::Take(NodeId node, const MetadataImage& image, const Q
   // A fenced broker may still be a voter that the majority needs.
   if (!checks.contains(node) || (!checks[node].is_up && !voters[node])) return {};
   RestartCheck& check = checks[node];
-  check.waits_for = ObstacleFor(node, check, image, now);
+  check.waits_for = ObstacleFor(node, check, image, quorum, now);
   if (!check.waits_for.empty()) return check;
   QCHECK(!turn_);
   const bool fence_shows_absence = image.IsUnfenced(node) && !IsDrained(image, node);

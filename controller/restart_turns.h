@@ -49,6 +49,10 @@ class RestartTurns {
   // The brokers that were unfenced within the return delay.
   std::set<NodeId> JustStarted(MonoTime now) const;
 
+  // What `node` waits for although `check` alone may allow its restart. Empty: nothing.
+  std::string ObstacleFor(NodeId node, const RestartCheck& check, const MetadataImage& image,
+                          const QuorumStatus& quorum, MonoTime now) const;
+
   // If the result has nothing to wait for, `node` may stop.
   RestartCheck Take(NodeId node, const MetadataImage& image, const QuorumStatus& quorum,
                     MonoTime now);
@@ -64,10 +68,6 @@ class RestartTurns {
     MonoTime until;
     bool is_away = false;
   };
-
-  // What `node` waits for although `check` alone may allow its restart. Empty: nothing.
-  std::string ObstacleFor(NodeId node, const RestartCheck& check, const MetadataImage& image,
-                          MonoTime now) const;
 
   const Micros return_delay_;
   const Micros new_address_delay_;

@@ -55,6 +55,13 @@ TEST_F(RestartTurnsTest, TheNextNodeWaitsUntilTheFirstIsBackInSyncAndKnownToClie
   EXPECT_EQ(Take(2), "");
 }
 
+TEST_F(RestartTurnsTest, VotersWaitForOneThatCannotBeReached) {
+  quorum.replicas.back().unreachable_ms = 1;
+  EXPECT_EQ(Take(7), "controller 9 cannot vote, because it does not respond at its address");
+  EXPECT_EQ(turns.ObstacleFor(NodeId(1), {}, testing::ImageOf(records), quorum, now), "");
+  EXPECT_EQ(Take(9), "");
+}
+
 TEST_F(RestartTurnsTest, ANodeWithoutCommonPartitionsWaitsForAMinuteAtMost) {
   EXPECT_EQ(Take(3), "");
   Add({testing::IsrRecord(topic, 0, {1, 2}), testing::FenceRecord(3, 2, true)});

@@ -167,6 +167,7 @@ void CheckControllers(BrokerClients& clients, const MetadataImage& image, bool h
     out->causes.insert(out->causes.begin(), split.begin(), split.end());
     if (split.empty()) AddFindings(RejectedNodes(out->controllers), &out->causes);
   }
+  AddFindings(UnreachableVoters(out->controllers), &out->findings);
   AddFindings(CheckVoterAddresses(clients, out->quorum), &out->findings);
   for (const PolledController& one : out->controllers) {
     if (!one.view.ok() || (out->quorum && one.view->node_id != out->quorum->leader_id)) continue;

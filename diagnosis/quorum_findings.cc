@@ -88,6 +88,20 @@ WhyFindings RejectedNodes(const std::vector<PolledController>& polled) {
   return {WhyFinding(Problem::kNodesRejected, {.brokers = nodes})};
 }
 
+WhyFindings UnreachableVoters(const std::vector<PolledController>& polled) {
+  WhyFindings findings;
+  for (const PolledController& one : polled) {
+    if (!one.view.ok() || one.view->leader_id != one.view->node_id) continue;
+    for (const QuorumReplicaView& voter : one.view->replicas) {
+      if (voter.unreachable_ms < kVoterSilentMs || !FollowsNow(*one.view, voter)) continue;
+      findings.push_back(
+          {Problem::kVoterUnreachable, {.brokers = {voter.node_id}}, {{"address", voter.address}}});
+    }
+    break;  // It may have several addresses.
+  }
+  return findings;
+}
+
 std::optional<WhyFinding> ControllersWithoutVotes(const std::vector<QuorumView>& views,
                                                   size_t voters) {
   std::set<int32_t> nodes;

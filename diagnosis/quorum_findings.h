@@ -32,6 +32,8 @@ std::optional<WhyFinding> AllControllersEmpty(const std::vector<QuorumView>& vie
 
 // For the nodes whose requests the active one of these controllers rejects.
 WhyFindings RejectedNodes(const std::vector<PolledController>& polled);
+// For the voters that it cannot reach, although they fetch from it.
+WhyFindings UnreachableVoters(const std::vector<PolledController>& polled);
 
 // If most controllers of a static quorum have their logs, and yet all that respond only observe.
 std::optional<WhyFinding> VotersNotConfigured(const std::vector<QuorumView>& views, size_t voters);

@@ -145,6 +145,7 @@ void RaftNode::Drain() {
   if (watch.gone()) return;
   voter_changer_.MaybeBind();
   own_entry_.MaybeChange();
+  if (state_.stays()) voter_changer_.probes().MaybeProbe();
   MaybeFinishShutdown();
 }
 
@@ -391,6 +392,7 @@ void RaftNode::MaybeFinishShutdown() {
 // --- Status ---
 
 void RaftNode::AnswerStatus(std::unique_ptr<RpcCall> call) {
+  voter_changer_.probes().ProbeSoon();
   pb::QuorumStatusRequest request;
   const std::string_view bytes = call->request();
   if (!request.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) {
@@ -419,6 +421,7 @@ QuorumStatus RaftNode::Status() const {
   status.commit_index = core_.commit_index();
   status.log_start = core_.log_start();
   status.log_end = core_.log_end();
+  status.first_batch = identity_.name().first_batch;
   status.dynamic_voters = core_.voter_history().dynamic();
   const raft::LeaderState* leader = core_.leader_state();
   if (leader == nullptr) return status;
@@ -444,6 +447,9 @@ QuorumStatus RaftNode::Status() const {
       replica.directory_id = progress.key.directory;
     replica.voter = core_.voters().Contains(progress.key);
     if (replica.voter) replica.endpoint = addresses_.Of(replica.node);
+    if (const auto since = voter_changer_.probes().FailingSince(replica.node);
+        since && replica.voter)
+      replica.unreachable_ms = age(true, *since) + 1;
     replica.log_end = progress.fetched ? progress.match_end.value() : -1;
     replica.lag = status.log_end.value() - std::max<int64_t>(replica.log_end, 0);
     replica.last_fetch_age_ms = age(progress.fetched, progress.last_fetch);

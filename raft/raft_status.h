@@ -31,6 +31,7 @@ struct QuorumReplicaStatus {
   int64_t last_caught_up_age_ms = -1;  // -1 = never
   int32_t metadata_level = 0;          // of records that it can follow; known on the leader only
   Endpoint endpoint = {};              // of a voter; an empty host: not known
+  int64_t unreachable_ms = 0;          // how long a voter has not responded there; 0: it does
 };
 
 struct QuorumStatus {
@@ -47,6 +48,7 @@ struct QuorumStatus {
   std::vector<QuorumReplicaStatus> replicas;  // filled by the leader only; itself included
   // The voters, and the former ones that the retained log names; filled by the leader only.
   std::vector<NodeId> known_voters = {};
+  uint64_t first_batch = 0;  // names the metadata log (quorum_identity.h); 0: not known
 };
 
 // `status` as the message of proto/quorate/raft.proto; the caller fills in the cluster's id.

@@ -325,6 +325,26 @@ TEST_F(Voters, AWrongAddressDoesNotReplaceOneThatWorks) {
   EXPECT_TRUE(has_led);
 }
 
+TEST_F(Voters, TheLeaderReportsAVoterThatMovedAndAdvertisesAWrongAddress) {
+  Begin(3, 0);
+  const int leader = cluster->leader();
+  const int wrong = leader == 3 ? 2 : 3;
+  const auto restart = [&](const Endpoint& listens, const Endpoint& advertises) {
+    cluster->Kill(wrong);
+    cluster->node(wrong).endpoint = listens;
+    cluster->node(wrong).advertised = advertises;
+    EXPECT_TRUE(cluster->Start(wrong).ok());
+    cluster->world.RunFor(std::chrono::seconds(15));
+    return std::ranges::count_if(cluster->raft(leader).Status().replicas,
+                                 [](const auto& one) { return one.unreachable_ms > 5000; });
+  };
+  const Endpoint first = cluster->node(wrong).endpoint;
+  EXPECT_EQ(restart(first, {"nowhere", 7777}), 0);
+  EXPECT_EQ(restart({"elsewhere", 7777}, first), 1);
+  EXPECT_EQ(restart({"elsewhere", 7777}, {"nowhere", 7777}), 1);
+  EXPECT_EQ(restart({"elsewhere", 7777}, {"elsewhere", 7777}), 0);
+}
+
 TEST_F(Voters, OfTheConfigurationCannotBeChangedBeforeTheUpgrade) {  // kraft.version 0 and 1
   cluster.emplace(3, 0);
   cluster->StartAll();

@@ -12,7 +12,7 @@
 #include "base/status_macros.h"
 #include "proto/quorate/raft.pb.h"
 #include "raft/core/voter_binding.h"
-#include "raft/raft_methods.h"
+#include "raft/node_probe.h"
 
 namespace quorate {
 namespace {
@@ -54,26 +54,17 @@ void VoterChanger::Answer(std::unique_ptr<RpcCall> call) {
     if (!status.ok()) return shared->Fail(status);
     shared->Reply(pb::ChangeVotersResponse().SerializeAsString());
   };
-  // A voter fetches from anywhere, but at a wrong address it can neither vote nor lead.
   if (change->automatic && change->kind != VoterChange::Kind::kRemove)
     return ChangeIfReachable(*change, reply);
   Change(*std::move(change), reply);
 }
 
 void VoterChanger::ChangeIfReachable(const VoterChange& change, VoterChangeDone done) {
-  auto decide = [this, change,
-                 done = std::move(done)](const absl::StatusOr<std::string>& response) mutable {
-    pb::QuorumStatusResponse status;
-    if (response.ok() && status.ParseFromString(*response) &&
-        NodeId(status.node_id()) == change.voter.node) {
-      return Change(change, std::move(done));
-    }
-    done(absl::NotFoundError(absl::StrFormat(
-        "node %d does not respond at %s: check its controller listener in advertised.listeners",
-        change.voter.node.value(), change.endpoint.ToString())));
+  auto decide = [this, change, done = std::move(done)](const absl::Status& reached) mutable {
+    reached.ok() ? Change(change, std::move(done)) : done(reached);
   };
-  env_.client->Call(change.endpoint, kStatusMethod, "", config_.fetch_timeout, env_.loop,
-                    guard_.Wrap(std::move(decide)));
+  ProbeNode(*env_.client, env_.loop, change.voter.node, change.endpoint, config_.fetch_timeout,
+            guard_.Wrap(std::move(decide)));
 }
 
 void VoterChanger::Change(VoterChange change, VoterChangeDone done) {

@@ -21,6 +21,7 @@
 #include "raft/raft_config.h"
 #include "raft/step_queue.h"
 #include "raft/voter_change.h"
+#include "raft/voter_probes.h"
 
 namespace quorate {
 
@@ -45,6 +46,9 @@ class VoterChanger {
   // Binds the voters of a static quorum to their disks (core/voter_binding.h), in a posted task.
   // Call it after each step.
   void MaybeBind();
+
+  VoterProbes& probes() { return probes_; }
+  const VoterProbes& probes() const { return probes_; }
 
  private:
   // A change that this leader has appended, and that is not committed yet.
@@ -72,6 +76,7 @@ class VoterChanger {
   const raft::RaftCore& core_;
   PeerAddresses& addresses_;
   StepQueue* const steps_;
+  VoterProbes probes_{config_, env_, core_, addresses_};
   std::optional<Pending> pending_;
   MonoTime next_bind_at_;  // limits how often the replicas are examined
   Guard guard_;

@@ -25,6 +25,7 @@
 #include "client/blocking/admin_client.h"
 #include "client/blocking/blocking_brokers.h"
 #include "diagnosis/disk_findings.h"
+#include "diagnosis/health_findings.h"
 #include "history/moment.h"
 #include "metadata/disks.h"
 #include "proto/kafka/status_to_error.h"
@@ -78,7 +79,14 @@ class DiskMoves {
     Q_ASSIGN_OR_RETURN(const auto any, AdminClient::Connect(client.access, client.timeout_ms));
     Q_ASSIGN_OR_RETURN(brokers_, BrokersOf(*any));
     left_behind_ = DownBrokers(*any);
+    const std::set<int32_t> stalled =
+        StalledBrokers(DescribeBrokerHealth(*any).value_or(BrokerHealthView()));
     for (const auto& [broker, address] : brokers_) {
+      if (stalled.contains(broker) && !options_.cancel) {
+        wishes_[broker] = {};
+        left_behind_.push_back(absl::StrFormat("a disk of broker %d is stalled", broker));
+        continue;
+      }
       std::vector<std::string> failed;
       Q_ASSIGN_OR_RETURN(const std::vector<DiskLoad> disks, CompleteLoads(broker, &failed));
       const DiskPlan plan = PlanDisks(disks);

@@ -7,6 +7,7 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <set>
 #include <string>
 #include <thread>
 #include <utility>
@@ -26,6 +27,7 @@
 #include "client/blocking/blocking_brokers.h"
 #include "cluster/quorum_client.h"
 #include "diagnosis/acl_findings.h"
+#include "diagnosis/responsive_brokers.h"
 #include "history/moment.h"
 #include "metadata/diverged_brokers.h"
 #include "metadata/features.h"
@@ -40,6 +42,8 @@ using nlohmann::json;
 
 constexpr Micros kUpgradePollInterval = Millis(250);
 constexpr Micros kLinePause = std::chrono::seconds(10);
+// The first release that has this command's metadata level.
+constexpr char kFirstVersionOfLevel[] = "0.3.0";
 
 struct UpgradeOptions {
   ClientOptions client;
@@ -57,10 +61,26 @@ struct Restarts {
   WhyFindings acls;
 };
 
+// A wrong advertised address must not reach all brokers. Those that have one may restart.
+void AwaitUnreachableBrokers(BrokerClients& brokers, const MetadataImage& image,
+                             std::map<NodeId, RestartCheck>* nodes) {
+  std::set<NodeId> unreachable;
+  std::string waits_for;
+  for (const auto& [id, address] : brokers.brokers()) {
+    if (!image.IsUnfenced(NodeId(id)) || brokers.Reach(id).ok()) continue;
+    unreachable.emplace(id);
+    waits_for = absl::StrFormat("broker %d does not respond at %s", id, address);
+  }
+  for (auto& [id, check] : *nodes) {
+    if (image.IsUnfenced(id) && !unreachable.contains(id) && check.waits_for.empty())
+      check.waits_for = waits_for;
+  }
+}
+
 absl::StatusOr<Restarts> LookAtRestarts(const UpgradeOptions& options) {
   const ClientOptions& client = options.client;
-  Q_ASSIGN_OR_RETURN(const QuorumView quorum,
-                     QueryQuorumOfBroker(client.access, client.timeout_ms));
+  Q_ASSIGN_OR_RETURN(BlockingBrokers brokers, ConnectBrokers(client));
+  Q_ASSIGN_OR_RETURN(const QuorumView quorum, DescribeQuorum(brokers));
   std::map<NodeId, bool> voters;
   for (const QuorumReplicaView& replica : quorum.replicas) {
     const int64_t age = replica.last_caught_up_age_ms;
@@ -73,6 +93,12 @@ absl::StatusOr<Restarts> LookAtRestarts(const UpgradeOptions& options) {
   }
   Restarts restarts{CheckRestarts(image, voters), FeatureLevel(image, kMetadataLevelFeature, 0),
                     DivergedBrokers(image), IneffectiveAcls(image)};
+  // Last, so that it knows of each start that the image shows.
+  BrokerHealthView health = ReadBrokerHealth(brokers);
+  for (auto& [id, check] : restarts.nodes) {
+    if (check.is_up && check.waits_for.empty()) check.waits_for = health.restart_waits[id.value()];
+  }
+  AwaitUnreachableBrokers(brokers, image, &restarts.nodes);
   if (options.node < 0) return restarts;
   std::erase_if(restarts.nodes, [&](const auto& one) { return one.first != NodeId(options.node); });
   if (!restarts.nodes.empty()) return restarts;
@@ -112,21 +138,24 @@ std::string VersionOf(const std::optional<kafka::UpgradeResponse>& told, NodeId 
   return *level < MetadataLevel() ? "earlier" : "later";
 }
 
-// VersionOf for the table. Nodes report only their metadata level, so the number is this command's.
+// VersionOf for the table. Nodes report only their metadata level, so the numbers are this
+// command's.
 std::string VersionNumberOf(const std::optional<kafka::UpgradeResponse>& told, NodeId node) {
   const std::optional<int32_t> level = LevelOf(told, node);
   if (!level) return "?";
   const size_t begin = kVersion.rfind(' ') + 1;
   const std::string own(kVersion.substr(begin, kVersion.rfind(')') - begin));
-  if (*level == MetadataLevel()) return own;
-  return (*level < MetadataLevel() ? "older than " : "newer than ") + own;
+  if (*level == MetadataLevel()) return absl::StrFormat("%s to %s", kFirstVersionOfLevel, own);
+  return *level < MetadataLevel() ? absl::StrFormat("older than %s", kFirstVersionOfLevel)
+                                  : "newer than " + own;
 }
 
 std::string WayBackText(int32_t level, const std::optional<WallMillis>& until,
                         const ClientOptions& client) {
-  if (level >= MetadataLevel())
-    return "rollback: impossible; no earlier version can join the cluster, unless it has the same "
-           "metadata level";
+  if (level >= MetadataLevel()) {
+    return absl::StrFormat("rollback: possible down to %s, which has the same metadata level",
+                           kFirstVersionOfLevel);
+  }
   if (level < kFirstLevelWithWayBack) {
     return "rollback: impossible after the last node is upgraded; the previous version does not "
            "support it";
@@ -255,8 +284,7 @@ void RegisterUpgradeCommands(Command app) {
                 "Exit with 0 despite an outage that no waiting avoids, as with one replica");
   check.OnRun([options] { return CheckUpgrade(*options); });
   check.Footer(
-      "VERSION compares a node's metadata level with this command's; releases of the same level\n"
-      "are not told apart.\n"
+      "VERSION names the releases that have the node's metadata level.\n"
       "Exit code: 0 safe to restart, 4 not safe now.\n"
       "Examples:\n"
       "  quorate upgrade check\n"

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <map>
 #include <nlohmann/json.hpp>
+#include <set>
 #include <utility>
 
 #include "absl/strings/str_format.h"
@@ -15,7 +16,9 @@
 #include "cli/terminal/table.h"
 #include "cli/why/why.h"
 #include "diagnosis/disk_findings.h"
+#include "diagnosis/health_findings.h"
 #include "diagnosis/kafka_checks.h"
+#include "diagnosis/responsive_brokers.h"
 
 namespace quorate {
 namespace {
@@ -91,6 +94,7 @@ absl::Status PrintDisks(BrokerClients& clients, const ClientOptions& client, boo
   int64_t deleted = 0;                       // of topics that can come back, on all brokers
   json out = {{"schema", "quorate.why.disk/1"}, {"disks", json::array()}, {"moves", json::array()}};
   absl::Status problem = absl::UnavailableError("no broker is up");
+  const std::set<int32_t> stalled = StalledBrokers(ReadBrokerHealth(clients));
   for (const auto& [id, address] : clients.brokers()) {
     const absl::StatusOr<pb::Disks> disks = DisksOf(clients, id);
     if (!disks.ok()) {
@@ -101,7 +105,11 @@ absl::Status PrintDisks(BrokerClients& clients, const ClientOptions& client, boo
     }
     std::vector<std::string> failed;
     const auto loads = DiskLoadsAt(clients.At(id), &failed);
-    if (loads.ok() && !clients.is_kafka()) AddHelpfulMoves(id, *loads, &out["moves"]);
+    if (stalled.contains(id)) {
+      CommandGaps()->push_back(absl::StrFormat("moves on broker %d: a disk is stalled", id));
+    } else if (loads.ok() && !clients.is_kafka()) {
+      AddHelpfulMoves(id, *loads, &out["moves"]);
+    }
     for (const std::string& path : failed) {
       disk_rows.push_back({std::to_string(id), path, "failed"});
       CommandGaps()->push_back(absl::StrFormat("%s on broker %d: it has failed", path, id));

@@ -26,6 +26,11 @@ constexpr ProblemPhrase kCopyProblemPhrases[] = {
      "(recovery.md); otherwise give the node empty directories, and keep the old ones if you need "
      "that cluster's "
      "records"},
+    {Problem::kVoterUnreachable, "controller-unreachable", FindingWeight::kNext,
+     "Controller {broker} runs, but the other controllers cannot reach it, so it cannot vote",
+     "it does not respond at {address}",
+     "check its controller listener in listeners and advertised.listeners, and the firewall, "
+     "before you restart another controller"},
     {Problem::kControllersEmpty, "controllers-empty", FindingWeight::kNow,
      "No controller is active: the metadata log is empty on {brokers:#controller}, and no voter "
      "responds",

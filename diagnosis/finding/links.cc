@@ -153,6 +153,16 @@ bool IsBehindUnreachableLeader(const WhyFinding& cause, const WhyFinding& effect
          cause.scope.brokers.contains(static_cast<int32_t>(effect.Number("leader")));
 }
 
+// No throttle holds back a follower while the disk of either side is stalled.
+bool IsStallBehindThrottle(const WhyFinding& cause, const WhyFinding& effect) {
+  const auto is_out = [&cause](int32_t id) { return IsOutageOf(cause, id); };
+  return effect.because == Because::kThrottle &&
+         (cause.problem == Problem::kBrokerDiskStalled ||
+          cause.problem == Problem::kBrokerLoopBlocked) &&
+         (is_out(static_cast<int32_t>(effect.Number("leader"))) ||
+          std::ranges::any_of(effect.scope.brokers, is_out));
+}
+
 bool Explains(const WhyFinding& cause, const WhyFinding& effect) {
   if (cause.weight == FindingWeight::kWas) return false;
   const Stage stage = StageOf(cause.problem);
@@ -162,7 +172,7 @@ bool Explains(const WhyFinding& cause, const WhyFinding& effect) {
                                  [&](int32_t id) { return IsOutageOf(cause, id); });
     case Stage::kPartition:
       if (effect.problem == Problem::kLeaderUnreachable) return stage == Stage::kQuorum;
-      return IsBehindUnreachableLeader(cause, effect) ||
+      return IsBehindUnreachableLeader(cause, effect) || IsStallBehindThrottle(cause, effect) ||
              (stage == Stage::kNode && NodeExplains(cause, effect));
     case Stage::kRequest:
       if (effect.problem == Problem::kRegistryDown)
@@ -275,6 +285,10 @@ void LinkCauses(WhyFindings* findings) {
     QCHECK(StageOf(cause.problem) < StageOf(effect.problem));
     if (IsBehindUnreachableLeader(cause, effect)) {
       effect.because = Because::kLeaderAddress;
+      effect.remedies.clear();
+    }
+    if (IsStallBehindThrottle(cause, effect)) {
+      effect.because = Because::kUsual;
       effect.remedies.clear();
     }
     if (StageOf(effect.problem) != Stage::kGroup) continue;

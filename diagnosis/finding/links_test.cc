@@ -59,6 +59,19 @@ TEST_F(FindingLinksTest, FollowersAreNotBlamedForTheAddressOfTheirLeader) {
   EXPECT_TRUE(findings[1].remedies.empty());
 }
 
+TEST_F(FindingLinksTest, AThrottleIsNotBlamedWhileADiskOfEitherSideIsStalled) {
+  isr_.evidence["leader"] = 1;
+  isr_.Explain(Because::kThrottle, {{"throttle", "broker 1 is throttled"}});
+  isr_.remedies = {{Remedy::kUnsetDefault}};
+  for (const int32_t stalled : {1, 2, 3}) {
+    WhyFindings findings = {{Problem::kBrokerDiskStalled, {.brokers = {stalled}}}, isr_};
+    LinkCauses(&findings);
+    const WhyFinding& isr = *std::ranges::find(findings, isr_.problem, &WhyFinding::problem);
+    EXPECT_EQ(isr.because == Because::kThrottle, stalled == 2);
+    EXPECT_EQ(isr.remedies.empty(), stalled != 2);
+  }
+}
+
 TEST_F(FindingLinksTest, AnotherBrokerExplainsNothing) {
   down_.scope.brokers = {2};
   EXPECT_EQ(Tree(), "partition-under-min-isr(client-refused(group-stands-still)) broker-down");

@@ -143,6 +143,7 @@ enum class Problem {
   kNodeIdChanged,
   kNodeOfOtherCluster,
   kNodesRejected,
+  kVoterUnreachable,
   kControllersEmpty,
   kNodeNotFormatted,
   kNodeFileOfOtherUser,

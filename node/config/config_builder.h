@@ -55,6 +55,8 @@ class ConfigBuilder {
   absl::Status CheckPorts() const;
   absl::Status FillInitialControllers();
   absl::Status FillVoters();
+  // `listed` is this controller's entry in controller.quorum.voters.
+  void AdvertiseAsVoter(const Endpoint& listed);
   absl::Status FillDirectories();
   absl::StatusOr<std::optional<Endpoint>> HttpPlace(std::string_view key, bool* tls) const;
   bool IsAlone() const;

@@ -97,26 +97,29 @@ absl::Status ConfigBuilder::FillVoters() {
                absl::StrFormat("lists node %d, whose process.roles has no controller",
                                config_.node_id.value()));
   }
-  if (is_voter && config_.controller_listener->bind.port != self->endpoint.port &&
-      config_.controller_listener->advertised.port != self->endpoint.port) {
+  if (is_voter) AdvertiseAsVoter(self->endpoint);
+  return absl::OkStatus();
+}
+
+void ConfigBuilder::AdvertiseAsVoter(const Endpoint& listed) {
+  if (config_.controller_listener->bind.port != listed.port &&
+      config_.controller_listener->advertised.port != listed.port) {
     Warn(absl::StrFormat(
         "%s: others look for node %d at %s, as controller.quorum.voters says, and it listens at "
         "port %d: is node.id another node's?",
-        config_.file, config_.node_id.value(), self->endpoint.ToString(),
+        config_.file, config_.node_id.value(), listed.ToString(),
         config_.controller_listener->bind.port));
   }
-  if (!is_voter) return absl::OkStatus();
   // All others know this controller by its entry. Through loopback they would find themselves.
   Endpoint& advertised = config_.controller_listener->advertised;
-  const bool misleads = !IsOpenHost(advertised.host) && IsOpenHost(self->endpoint.host);
+  const bool misleads = !IsOpenHost(advertised.host) && IsOpenHost(listed.host);
   if (misleads && !IsAnyHost(advertised.host) && config_.voters.size() > 1) {
     Warn(absl::StrFormat("%s: other nodes cannot reach this controller at %s, so it advertises %s",
                          config_.Where("advertised.listeners"), advertised.ToString(),
-                         self->endpoint.ToString()));
-    advertised = self->endpoint;
+                         listed.ToString()));
+    advertised = listed;
   }
-  if (IsAnyHost(advertised.host)) advertised = self->endpoint;
-  return absl::OkStatus();
+  if (IsAnyHost(advertised.host)) advertised = listed;
 }
 
 }  // namespace quorate

@@ -6,8 +6,6 @@
 // Thread-compatible: owned by one loop.
 #pragma once
 
-#include <string>
-
 #include "base/guard.h"
 #include "base/rpc.h"
 #include "node/config/server_config.h"
@@ -25,7 +23,7 @@ class AddressProbe {
   void Start();
 
  private:
-  void HandleStatus(const absl::StatusOr<std::string>& response);
+  void HandleResult(const absl::Status& reached);
 
   EventLoop* const loop_;
   RpcClient* const rpc_;

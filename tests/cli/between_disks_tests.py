@@ -1,9 +1,11 @@
 """Replicas go to the disk that has room, and move between disks while a client writes."""
 import glob
 import os
+import pathlib
 import shutil
 
 from cli.support.records import SPREAD, has_all, writing
+from harness import faults
 from harness.brokers import Brokers
 from harness.command import quorate
 from harness.wait import check, eventually
@@ -65,6 +67,26 @@ def test_a_full_disk_gets_no_replicas_and_is_relieved(fixture):
     eventually(lambda: check(max(now := fills(cluster)) - min(now) < 0.1, now), "not equally full")
     has_all(cluster, BULK, "bulk")
     has_all(cluster, producer.stop())
+
+
+def test_no_replica_is_moved_onto_a_stalled_disk(fixture):
+    cluster = Brokers(fixture)
+    a, b = (os.path.join(os.path.realpath(fixture.directory), name) for name in ("a", "b"))
+    env = faults.preloaded("slow_disk") | {"QUORATE_SLOW_DISK": b}
+    cluster.add(4, f"log.dirs={a},{b}", env=env)
+    cluster.run("topic", "create", "t", "--replica-assignment", "4,4")
+    configure(cluster, f"cordoned.log.dirs={a}")
+    eventually(lambda: cluster.ask("why", "disk")["moves"], "no moves are named")
+    stall = pathlib.Path(f"{b}.stalled")
+    stall.touch()
+    try:
+        quorate("produce", "t", *SPREAD, "-X", "message.timeout.ms=500", "--bootstrap-server",
+                cluster.servers, stdin="x\n" * 100)
+        eventually(lambda: not cluster.ask("why", "disk")["moves"], "moves are still named")
+        plan = cluster.ask("rebalance", "--disks", "--plan")
+        assert (plan["moves"], plan["not_done"]) == ([], ["a disk of broker 4 is stalled"])
+    finally:
+        stall.unlink()
 
 
 def test_a_disk_is_emptied_across_a_cancel_and_a_kill_and_taken_away(fixture):

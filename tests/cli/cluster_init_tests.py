@@ -254,19 +254,22 @@ def test_a_broker_at_a_new_address_gets_no_leadership_while_dns_may_be_stale(sit
     site.ask("topic", "create", "t", "--replica-assignment", "3:1:2")
     machine = site.machines[3]
 
-    def restart():
+    def restart(has_moved):
         machine.kill()
         site.start(3)
         started = time.monotonic()
         eventually(lambda: site.ask("topic", "describe", "t")["topics"][0]["partitions"][0][
             "leader"] != 3, "it keeps the leadership")
+        if has_moved:
+            eventually(lambda: "broker 3 has just started" in site.operator.run(
+                "quorate", "upgrade", "check", "1", *site.info[-2:]).stdout, "node 1 may restart")
         eventually(lambda: site.ask("topic", "describe", "t")["topics"][0]["partitions"][0][
             "leader"] == 3, "it does not lead again", 90, pause=0.5)
         return time.monotonic() - started
 
     (machine.disk / "quorate/data/.addresses").write_text("10.91.0.99\n")
-    assert restart() > 35
-    assert restart() < 30
+    assert restart(has_moved=True) > 35
+    assert restart(has_moved=False) < 30
 
 
 @pytest.mark.root

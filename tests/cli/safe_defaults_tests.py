@@ -3,6 +3,7 @@ import os
 import pathlib
 import re
 import shlex
+import shutil
 import signal
 import socket
 import subprocess
@@ -147,6 +148,77 @@ def test_a_wrong_advertised_controller_is_reported_and_the_node_serves(fixture):
     node.write_config([f"advertised.listeners=PLAINTEXT://{node.address},CONTROLLER://{wrong}"])
     produce_lines(node.start(), "t", ["a"])
     eventually(lambda: f"cannot reach itself at {wrong}" in node.log(), "no warning", 60)
+
+
+@pytest.mark.parametrize("keeps_old_address", [False, True])
+def test_no_other_voter_restarts_while_one_cannot_be_reached(fixture, keeps_old_address):
+    first = fixture.node("1", first_voters="--standalone").start()
+    nodes = [first, *(fixture.node(str(number), node_id=number, peers=[first],
+                                   first_voters="--no-initial-controllers",
+                                   extra=["controller.quorum.auto.join.enable=true"]).start()
+                      for number in (2, 3))]
+    moved = nodes[2]
+
+    def check_restart(node):
+        return quorate("upgrade", "check", str(node.node_id), "--bootstrap-server", first.address)
+
+    def restart(advertised):
+        moved.stop()
+        moved.write_config(
+            [f"advertised.listeners=PLAINTEXT://{moved.address},CONTROLLER://{advertised}"])
+        moved.start()
+
+    def is_reported():
+        return "controller-unreachable" in quorate("why", "-o", "json", "--bootstrap-server",
+                                                   first.address)[1]
+
+    eventually(lambda: all(check_restart(node)[0] == 0 for node in nodes), "not three voters", 60)
+    wrong = moved.controller_address if keeps_old_address else f"127.0.0.1:{free_port()}"
+    moved.controller_port = free_port()
+    restart(wrong)
+    eventually(is_reported, "why does not report it", 60)
+    code, out, _ = check_restart(first)
+    assert code == 4 and "controller 3 cannot vote" in out, out
+    assert check_restart(moved)[0] == 0
+    restart(moved.controller_address)
+    eventually(lambda: check_restart(first)[0] == 0 and not is_reported(), "it stays", 20)
+
+
+def test_no_other_broker_restarts_while_clients_cannot_reach_one(fixture):
+    cluster = Brokers(fixture)
+    node, wrong = cluster.nodes[3], f"127.0.0.1:{free_port()}"
+    node.stop()
+    cluster.prepare(node, f"advertised.listeners=PLAINTEXT://{wrong}").start(wait=False)
+    eventually(lambda: f"broker 3 does not respond at {wrong}" in
+               cluster.run("upgrade", "check", "1", code=4), "it is not named", 60)
+    cluster.run("upgrade", "check", "3", "--wait")
+
+
+def test_a_cluster_with_a_lost_ones_directory_ids_does_not_prune_its_backup(fixture, tmp_path):
+    node, target = fixture.node(cluster=None), str(tmp_path / "backups")
+    node.first_voters = "--standalone"
+    node.write_config([f"quorate.initial.controllers=1@{node.controller_address}:{'B' * 21}Q",
+                       "quorate.cluster.id=main"])
+
+    def start_anew(*flags):
+        node.end()
+        shutil.rmtree(node.data, ignore_errors=True)
+        code, _, err = quorate("format", "-c", node.config, *flags)
+        assert code == 0, err
+        node.start()
+
+    def back_up():
+        return quorate("backup", "create", target, "--bootstrap-server", node.address)
+
+    start_anew("--auto")
+    for topic in "orders", "ledger":
+        produce_lines(node, topic, ["old"])
+    assert back_up()[0] == 0
+    start_anew("--auto")
+    assert "its own target" in back_up()[2]
+    start_anew("--from", target, "--brokers", "1", "--topic", "orders")
+    eventually(lambda: back_up()[0] == 0, "the restored cluster has no backup")
+    assert "without its records of ledger-0" in quorate("backup", "prune", target, "--keep", "1")[1]
 
 
 def test_a_taken_replication_port_beyond_loopback_stops_the_start(fixture):

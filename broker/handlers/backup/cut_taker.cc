@@ -112,6 +112,7 @@ void CutTaker::ConfirmMetadata(void (CutTaker::*next)()) {
       [this, on_image](const absl::StatusOr<pb::DescribeQuorumResponse>& quorum) {
         if (!quorum.ok()) return on_image(false);
         cut_.set_time_ms(quorum->wall_time_ms());
+        cut_.set_first_batch(quorum->status().first_batch());
         env_.images->WaitFor(LogIndex(quorum->status().commit_index()), deadline_, on_image);
       });
 }

@@ -23,7 +23,10 @@ class HealthAnswer {
   void OnQuorum(const absl::StatusOr<pb::DescribeQuorumResponse>& quorum) {
     quorum_error_ = quorum.status();
     answer_.mutable_status()->set_leader_id(quorum.ok() ? quorum->status().leader_id() : -1);
-    if (quorum.ok()) *answer_.mutable_brokers() = quorum->brokers();
+    if (quorum.ok()) {
+      *answer_.mutable_brokers() = quorum->brokers();
+      *answer_.mutable_restart_waits() = quorum->restart_waits();
+    }
     MaybeSend();
   }
 
