@@ -132,6 +132,33 @@ def test_a_raised_min_insync_replicas_and_a_dead_broker(site):
         site.wait_ready()
 
 
+def test_elections_are_preferred_or_unclean(site):
+    def leader():
+        described = json.loads(site.run("topic", "describe", "elected", "-o", "json"))
+        return described["topics"][0]["partitions"][0]["leader"]
+
+    site.run("topic", "create", "elected", "--replica-assignment", "1:2")
+    site.reassign("elected", [2, 1])
+    eventually(lambda: site.run("topic", "elect", "elected") and leader() == 2, "2 does not lead")
+    site.run("topic", "alter", "elected", "-c", "min.insync.replicas=1")
+    site.reassign("elected", [2, 3])
+    site.wait_healthy()
+    try:
+        site.kill(2)
+        site.nodes[2].process.wait()
+        site.cause("broker-down")
+        site.kill(1)
+        site.nodes[1].process.wait()
+        site.launch_node(site.nodes[2])
+        eventually(lambda: leader() < 0, "the partition keeps its leader", 90)
+        eventually(lambda: site.run("topic", "elect", "elected", "--unclean", "--yes") and
+                   leader() == 3, "3 does not lead", 90)
+    finally:
+        site.launch()
+        site.wait_ready()
+    assert "unclean" not in site.run("config", "list")
+
+
 def test_a_removed_replica_that_kafka_keeps_eligible(site):
     site.run("topic", "create", "single", "--replica-assignment", "2", "-c",
              "min.insync.replicas=2")

@@ -1,6 +1,6 @@
 """Enforces the NetworkPolicies of one namespace with iptables, which the bridge plugin does not.
 
-It knows what the chart uses: ingress rules with named ports, and peers that are `matchLabels` in
+It knows what the chart uses: ingress rules with port numbers, and peers that are `matchLabels` in
 the same namespace. Like a real plugin, it admits a new pod only after a moment.
 """
 import contextlib
@@ -20,14 +20,11 @@ def _addresses(pods, selector):
 def _rules(items):
     pods = [one for one in items if one["kind"] == "Pod"]
     for policy in (one["spec"] for one in items if one["kind"] == "NetworkPolicy"):
-        for address, pod in _addresses(pods, policy["podSelector"]).items():
-            numbers = {port["name"]: port["containerPort"]
-                       for port in pod["spec"]["containers"][0].get("ports", [])}
+        for address in _addresses(pods, policy["podSelector"]):
             for rule in policy["ingress"]:
                 sources = [one for peer in rule["from"] for one in _addresses(
                     pods, peer["podSelector"])] if "from" in rule else [PODS]
-                ports = [f"--dport {numbers[one['port']]}" for one in rule["ports"]
-                         if one["port"] in numbers] if "ports" in rule else [""]
+                ports = [f"--dport {one['port']}" for one in rule.get("ports", [])] or [""]
                 yield from (f"-s {source} -d {address} -p tcp {port} -j RETURN"
                             for source in sources for port in ports)
             yield f"-s {PODS} -d {address} -p tcp --syn -j REJECT --reject-with tcp-reset"
