@@ -34,9 +34,9 @@ AclFilter FilterOf(const pb::AclFilter& in) {
   return filter;
 }
 
-std::optional<pb::MetadataRecord> FindCredential(const MetadataImage& image,
-                                                 const std::string& user,
-                                                 ScramMechanism mechanism) {
+std::optional<pb::MetadataRecord> FindCredentialRecord(const MetadataImage& image,
+                                                       const std::string& user,
+                                                       ScramMechanism mechanism) {
   return FindEntry(image, pb::MetadataRecord::kUserCredential,
                    KeyOfCredential(RecordOf(user, mechanism, std::nullopt).user_credential()));
 }
@@ -44,7 +44,7 @@ std::optional<pb::MetadataRecord> FindCredential(const MetadataImage& image,
 // `quorate user set` gives both mechanisms one salt, which shows that they were set together.
 void SupersedeOtherMechanisms(const pb::UserCredentialRecord& newest, ChangeSet* changes) {
   for (const ScramMechanism mechanism : kScramMechanisms) {
-    auto other = FindCredential(changes->image(), newest.user(), mechanism);
+    auto other = FindCredentialRecord(changes->image(), newest.user(), mechanism);
     if (!other) continue;
     const bool is_superseded = other->user_credential().salt() != newest.salt();
     if (other->user_credential().superseded() == is_superseded) continue;
@@ -99,7 +99,7 @@ absl::Status AccessControl::AlterUsers(const pb::AlterUsersRequest& request,
   }
   for (const pb::UserCredentialRecord& credential : request.credentials()) {
     const auto is_left = [&](ScramMechanism mechanism) {
-      return FindCredential(changes->image(), credential.user(), mechanism).has_value();
+      return FindCredentialRecord(changes->image(), credential.user(), mechanism).has_value();
     };
     if (!rejected.contains(credential.user()) && std::ranges::none_of(kScramMechanisms, is_left))
       RemoveTokensOf("User:" + credential.user(), changes);
