@@ -19,6 +19,7 @@ namespace quorate {
 namespace {
 
 constexpr size_t kMaxRecordBytes = 1 << 20;
+constexpr char kDirectoryList[] = "/.directories";
 
 // `cluster init` of 0.3.0 wrote such files, and their nodes kept no record.
 bool PredatesRecords(const ServerConfig& config) {
@@ -29,7 +30,10 @@ bool PredatesRecords(const ServerConfig& config) {
 }  // namespace
 
 FormattingRecord::FormattingRecord(const ServerConfig& config, std::string file)
-    : config_(config), file_(std::move(file)), directory_(config.Text(kFormatRecordKey)) {
+    : config_(config),
+      file_(std::move(file)),
+      is_off_(config.origins.contains(kFormatRecordKey) && config.Text(kFormatRecordKey).empty()),
+      directory_(config.Text(kFormatRecordKey)) {
   if (!config.origins.contains(kFormatRecordKey) && !file_.empty())
     directory_ = file_.substr(0, file_.rfind('/') + 1) + ".";  // npos + 1 is 0
   if (directory_.ends_with("/.") && directory_.size() > 2) directory_.resize(directory_.size() - 2);
@@ -38,14 +42,21 @@ FormattingRecord::FormattingRecord(const ServerConfig& config, std::string file)
 }
 
 absl::Status FormattingRecord::CheckMayFormat(FileSystem& files) const {
-  std::vector<std::string> empty = config_.AllDirectories();
-  const size_t formatted = std::erase_if(empty, [&files](const std::string& directory) {
-    return !absl::IsNotFound(ReadDirectoryIdentity(files, directory).status());
-  });
+  if (is_off_) return absl::OkStatus();
+  std::vector<std::string> empty;
+  std::string formatted;
+  for (const std::string& directory : config_.AllDirectories()) {
+    const absl::Status read = ReadDirectoryIdentity(files, directory).status();
+    if (absl::IsNotFound(read)) {
+      empty.push_back(directory);
+    } else if (read.ok() || formatted.empty()) {
+      formatted = directory;
+    }
+  }
+  if (!formatted.empty()) return CheckMayAdd(files, empty, formatted);
   if (path_.empty()) return absl::OkStatus();
-  const std::vector<std::string> lines = absl::StrSplit(
-      files.ReadFile(path_, kMaxRecordBytes).value_or(config_.Text(kClusterIdKey)), '\n');
-  if (formatted > 0) return CheckMayAdd(files, empty, lines);
+  const std::string cluster_id =
+      files.ReadFile(path_, kMaxRecordBytes).value_or(config_.Text(kClusterIdKey));
   std::string why;
   if (files.Exists(path_)) {
     why = "it has had data before";
@@ -60,7 +71,7 @@ absl::Status FormattingRecord::CheckMayFormat(FileSystem& files) const {
   return absl::FailedPreconditionError(
       absl::StrFormat("all directories of node %d are empty, and %s. Check that %s is mounted. %s",
                       config_.node_id.value(), why, absl::StrJoin(config_.AllDirectories(), ", "),
-                      WaysToFormat(lines.front())));
+                      WaysToFormat(cluster_id)));
 }
 
 bool FormattingRecord::HasAllSettingsInFile() const {
@@ -69,22 +80,23 @@ bool FormattingRecord::HasAllSettingsInFile() const {
 }
 
 absl::Status FormattingRecord::CheckMayAdd(FileSystem& files, const std::vector<std::string>& empty,
-                                           const std::vector<std::string>& recorded) const {
-  const auto has_served = [&files](const std::string& directory) {
-    return files.Exists(directory + "/" + kDirectoryNoteName);
-  };
-  // Version 0.3.0 kept no record. A new container has none either, and may have a new volume.
-  const bool is_unrecorded = !files.Exists(path_) && HasAllSettingsInFile() &&
-                             access(directory_.c_str(), W_OK) == 0 &&
-                             std::ranges::any_of(config_.AllDirectories(), has_served);
-  const auto lost = is_unrecorded ? empty.begin() : std::ranges::find_first_of(empty, recorded);
+                                           const std::string& formatted) const {
+  const std::string list = formatted + kDirectoryList;
+  const absl::StatusOr<std::string> text = files.ReadFile(list, kMaxRecordBytes);
+  const std::vector<std::string> listed = absl::StrSplit(text.value_or(""), '\n');
+  // Version 0.3.0 kept no list.
+  const bool is_unknown = !text.ok() && files.Exists(formatted + "/" + kDirectoryNoteName);
+  const auto lost = is_unknown ? empty.begin() : std::ranges::find_first_of(empty, listed);
   if (lost == empty.end()) return absl::OkStatus();
   return absl::FailedPreconditionError(absl::StrFormat(
       "%s is empty, and it %s had data before. Check that it is mounted. If its disk is new, run "
       "`%s`, and start the node again",
-      *lost, is_unrecorded ? "may have" : "has",
-      HasAllSettingsInFile() ? "quorate format --auto -c " + ShellWord(file_)
-                             : "rm -f " + ShellWord(path_)));
+      *lost, is_unknown ? "may have" : "has",
+      HasAllSettingsInFile() ? FormatCommand() : "truncate -s 0 " + ShellWord(list)));
+}
+
+std::string FormattingRecord::FormatCommand() const {
+  return absl::StrFormat("quorate format --auto -c %s", ShellWord(file_));
 }
 
 std::string FormattingRecord::WaysToFormat(const std::string& cluster_id) const {
@@ -93,28 +105,31 @@ std::string FormattingRecord::WaysToFormat(const std::string& cluster_id) const 
         "If the data is gone for good, create the node's container again, or run `rm -f %s`",
         ShellWord(path_));
   }
-  const std::string settings = ShellWord(file_);
   const bool is_dynamic_voter = config_.is_controller && config_.voters.empty();
   // With these flags the node only joins, even if it is the cluster's only first voter.
   const std::string rejoin = absl::StrFormat(
       "If its disk was replaced, and other nodes still have the cluster's data, run `quorate "
       "format -t %s -c %s%s`, and start it again. ",
-      ShellWord(cluster_id), settings, is_dynamic_voter ? " --no-initial-controllers" : "");
-  return absl::StrFormat("%sFor a new, empty cluster, run `quorate format --auto -c %s`",
-                         cluster_id.empty() ? "" : rejoin, settings);
+      ShellWord(cluster_id), ShellWord(file_), is_dynamic_voter ? " --no-initial-controllers" : "");
+  return absl::StrFormat("%sFor a new, empty cluster, run `%s`", cluster_id.empty() ? "" : rejoin,
+                         FormatCommand());
 }
 
 absl::Status FormattingRecord::Write(FileSystem& files) const {
-  if (path_.empty() || access(directory_.c_str(), W_OK) != 0) return absl::OkStatus();
+  if (is_off_) return absl::OkStatus();
+  absl::Status status;
+  const auto update = [&](const std::string& path, const std::string& text) {
+    if (files.ReadFile(path, kMaxRecordBytes).value_or("") != text)
+      status.Update(files.WriteFileAtomically(path, text));
+  };
   for (const std::string& directory : config_.AllDirectories()) {
     const auto identity = ReadDirectoryIdentity(files, directory);
     if (!identity.ok()) continue;
-    const std::string text = absl::StrFormat("%s\n%s\n", identity->cluster_id,
-                                             absl::StrJoin(config_.AllDirectories(), "\n"));
-    if (files.ReadFile(path_, kMaxRecordBytes).value_or("") == text) break;
-    return files.WriteFileAtomically(path_, text);
+    update(directory + kDirectoryList, absl::StrJoin(config_.AllDirectories(), "\n") + "\n");
+    if (!path_.empty() && access(directory_.c_str(), W_OK) == 0)
+      update(path_, identity->cluster_id);
   }
-  return absl::OkStatus();
+  return status;
 }
 
 }  // namespace quorate

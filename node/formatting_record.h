@@ -3,7 +3,8 @@
 // A disk that is not mounted looks like a new one. A node that formats its directories by itself
 // therefore keeps the record that it has done so elsewhere, by default beside its settings.
 //
-// On disk: node-ID.formatted, which holds the cluster id and the directories, one on each line.
+// On disk: node-ID.formatted holds the cluster id. Each directory has a file .directories, which
+// names all of them, one on each line, because a new container keeps nothing but its volumes.
 // Calls BLOCK.
 #pragma once
 
@@ -31,18 +32,20 @@ class FormattingRecord {
   // OK if each empty directory is an added one, or if the node is known never to have had data.
   // ERRORS: kFailedPrecondition, which names the commands that format the directories anyway.
   absl::Status CheckMayFormat(FileSystem& files) const;
-  // Writes the record, unless it is current or its directory is read-only. DURABLE: when OK.
+  // Writes the files that are not current, except in a read-only place. DURABLE: when OK.
   absl::Status Write(FileSystem& files) const;
 
  private:
   bool HasAllSettingsInFile() const;
   // CheckMayFormat for a node that has formatted directories too.
   absl::Status CheckMayAdd(FileSystem& files, const std::vector<std::string>& empty,
-                           const std::vector<std::string>& recorded) const;
+                           const std::string& formatted) const;
   std::string WaysToFormat(const std::string& cluster_id) const;
+  std::string FormatCommand() const;
 
   const ServerConfig& config_;
   const std::string file_;
+  const bool is_off_;
   std::string directory_;
   std::string path_;
 };

@@ -64,6 +64,22 @@ TEST_F(SafeDefaultsTest, ANodeThatHasServedWithoutARecordFormatsNoFurtherDirecto
             std::string::npos);
 }
 
+TEST_F(SafeDefaultsTest, ANewContainerKnowsAnUnmountedVolumeFromAnAddedOne) {
+  const ServerConfig config = Build("").value();
+  const ServerConfig grown = Build("log.dirs=/a,/c").value();
+  Format("/a");
+  ASSERT_TRUE(files_.WriteFileAtomically("/a/.metadata-note", "").ok());
+  ASSERT_EQ(FormattingRecord(config, "").Write(files_), absl::OkStatus());
+  EXPECT_NE(FormattingRecord(config, "")
+                .CheckMayFormat(files_)
+                .message()
+                .find("`truncate -s 0 /a/.directories`"),
+            std::string::npos);
+  EXPECT_EQ(FormattingRecord(grown, "").CheckMayFormat(files_), absl::OkStatus());
+  ASSERT_TRUE(files_.WriteFileAtomically("/a/.directories", "").ok());
+  EXPECT_EQ(FormattingRecord(config, "").CheckMayFormat(files_), absl::OkStatus());
+}
+
 TEST_F(SafeDefaultsTest, ANodeThatCannotKnowWhetherItHadDataFormatsNothing) {
   const std::string by_init = "quorate.relative.paths=config-file\nquorate.cluster.id=main\n";
   const auto may_format = [this](const std::string& more) {
