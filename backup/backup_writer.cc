@@ -132,7 +132,8 @@ absl::Status BackupWriter::Begin(pb::BackupManifest wanted, const PortableMetada
   for (const std::string& id : metadata.log_directory_ids) wanted.add_log_directory_ids(id);
   Q_RETURN_IF_ERROR(Note(CheckRelated(wanted)));
   // Two restores of one backup have the same topic ids and epochs, but not the same records.
-  const bool is_same_cluster = AreOfOneCluster(manifest_, wanted);
+  // Where that is in doubt, the CRC of the last copied batch decides.
+  const bool is_same_cluster = MayBeOfOneCluster(manifest_, wanted);
   std::map<std::pair<std::string, int32_t>, pb::BackupPartition*> copied;
   for (pb::BackupPartition& partition : *manifest_.mutable_partitions()) {
     if (is_same_cluster) copied[{partition.topic_id(), partition.partition()}] = &partition;

@@ -98,7 +98,7 @@ int64_t RecordBytes(const pb::BackupManifest& manifest) {
   return bytes;
 }
 
-bool AreOfOneCluster(const pb::BackupManifest& older, const pb::BackupManifest& newer) {
+bool MayBeOfOneCluster(const pb::BackupManifest& older, const pb::BackupManifest& newer) {
   // quorate.initial.controllers gives a new cluster the old directory ids, but not the old log.
   const bool has_same_log = older.first_batch() != 0 && newer.first_batch() != 0
                                 ? older.first_batch() == newer.first_batch()
@@ -106,6 +106,10 @@ bool AreOfOneCluster(const pb::BackupManifest& older, const pb::BackupManifest& 
   return has_same_log &&
          std::ranges::find_first_of(older.log_directory_ids(), newer.log_directory_ids()) !=
              older.log_directory_ids().end();
+}
+
+bool AreOfOneCluster(const pb::BackupManifest& older, const pb::BackupManifest& newer) {
+  return older.first_batch() == newer.first_batch() && MayBeOfOneCluster(older, newer);
 }
 
 bool MayHoldDeletedRecords(const pb::BackupPartition& partition) {

@@ -32,7 +32,9 @@ int64_t CopiedEnd(const pb::BackupPartition& partition);
 int64_t ChunkBytes(const pb::BackupPartition& partition);
 int64_t RecordBytes(const pb::BackupManifest& manifest);
 
-// False if the cluster was formatted or restored in between, whatever its id.
+// False if the cluster was formatted or restored in between, whatever its id. They differ only if
+// just one manifest names its metadata log, which those of 0.3.0 do not.
+bool MayBeOfOneCluster(const pb::BackupManifest& older, const pb::BackupManifest& newer);
 bool AreOfOneCluster(const pb::BackupManifest& older, const pb::BackupManifest& newer);
 
 // Whether its chunks may hold records that the source had deleted by the time of the cut.

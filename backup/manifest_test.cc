@@ -43,8 +43,10 @@ TEST_F(ManifestTest, AClusterIsKnownByItsDirectoriesAndItsMetadataLog) {
   EXPECT_FALSE(AreOfOneCluster(of("a", 7, 10), of("b", 7, 20)));
   EXPECT_FALSE(AreOfOneCluster(of("a", 7, 10), of("a", 8, 20)));
   // Backups of 0.3.0 do not name the log.
-  EXPECT_TRUE(AreOfOneCluster(of("a", 0, 10), of("a", 8, 20)));
-  EXPECT_FALSE(AreOfOneCluster(of("a", 0, 10), of("a", 8, 5)));
+  EXPECT_TRUE(AreOfOneCluster(of("a", 0, 10), of("a", 0, 20)));
+  EXPECT_FALSE(AreOfOneCluster(of("a", 0, 10), of("a", 8, 20)));
+  EXPECT_TRUE(MayBeOfOneCluster(of("a", 0, 10), of("a", 8, 20)));
+  EXPECT_FALSE(MayBeOfOneCluster(of("a", 0, 10), of("a", 8, 5)));
 }
 
 TEST_F(ManifestTest, ALaterBackupIsTheNewestEvenIfTheClockWentBack) {
