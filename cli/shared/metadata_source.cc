@@ -173,8 +173,11 @@ absl::StatusOr<std::shared_ptr<MetadataPast>> OpenPast(const MetadataAddress& pl
 }
 
 absl::StatusOr<MetadataImage> ReadPresentImage(const ClientOptions& client, OnKafka on_kafka) {
-  Q_ASSIGN_OR_RETURN(const auto past,
-                     OpenPast({"", client, {}, "", on_kafka, /*needs_history=*/false}));
+  return ReadLastImage({"", client, {}, "", on_kafka, /*needs_history=*/false});
+}
+
+absl::StatusOr<MetadataImage> ReadLastImage(const MetadataAddress& place) {
+  Q_ASSIGN_OR_RETURN(const auto past, OpenPast(place));
   Q_ASSIGN_OR_RETURN(PastWalk walk, past->WalkTo(std::nullopt, RecordFocus(StatePath())));
   return walk.image();
 }

@@ -71,5 +71,6 @@ absl::StatusOr<std::shared_ptr<MetadataPast>> OpenPastIn(const MetadataSource& s
 absl::StatusOr<MetadataImage> ReadPresentImage(
     const ClientOptions& client,
     MetadataAddress::OnKafka on_kafka = MetadataAddress::OnKafka::kRefuse);
+absl::StatusOr<MetadataImage> ReadLastImage(const MetadataAddress& place);
 
 }  // namespace quorate

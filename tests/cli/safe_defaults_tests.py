@@ -44,6 +44,21 @@ def test_a_node_with_an_unmounted_disk_is_not_formatted(fixture):
     node.wait_ready()
 
 
+def test_a_new_container_does_not_format_an_unmounted_second_volume(fixture, tmp_path):
+    node, second = fixture.node(cluster=None), tmp_path / "second"
+    command = [BINARY, "server", node.config, "--config-from-env", "--format-new",
+               "--override", f"log.dirs={node.data},{second}"]
+    node.launch(command)
+    node.wait_ready()
+    node.stop()
+    second.rename(tmp_path / "unmounted")
+    code, _, err = quorate(*command[1:])
+    assert code != 0 and "is mounted" in err and not second.exists(), err
+    subprocess.run(shlex.split(re.search("`(.*?)`", err)[1]), check=True)
+    node.launch(command)
+    node.wait_ready()
+
+
 def test_the_remedy_for_an_offline_partition_acts_once(fixture):
     cluster = Brokers(fixture)
     last, behind = cluster.add(4), cluster.add(5)
@@ -192,6 +207,10 @@ def test_no_other_broker_restarts_while_clients_cannot_reach_one(fixture):
     eventually(lambda: f"broker 3 does not respond at {wrong}" in
                cluster.run("upgrade", "check", "1", code=4), "it is not named", 60)
     cluster.run("upgrade", "check", "3", "--wait")
+    code, _, err = quorate("upgrade", "turn", "-c", cluster.nodes[1].config,
+                           "--max-wait-seconds", "1")
+    assert code == 4 and f"broker 3 does not respond at {wrong}" in err, err
+    assert "node 3 may stop now" in quorate("upgrade", "turn", "-c", node.config)[1]
 
 
 def test_a_cluster_with_a_lost_ones_directory_ids_does_not_prune_its_backup(fixture, tmp_path):
