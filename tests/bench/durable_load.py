@@ -1,10 +1,14 @@
 """Runs the load programs of `durable`: clients/keyed, and the naked broker."""
 
+import collections
+import contextlib
 import functools
 import json
+import pathlib
+import select
 import subprocess
 import tempfile
-import time
+from typing import IO
 
 from durable_rows import Row
 
@@ -12,10 +16,12 @@ import bench_common as common
 
 Figures = dict[str, float]
 
+THREAD = "thread "  # before a name: the figure of the threads of that name
+
 _RAMP_S = 1
 _TIMEOUT_S = 180  # The program gives up earlier by itself.
 # In Kafka's format, with the key and the value of clients/keyed.
-_RECORD_BYTES = 1017
+_RECORD_BYTES = 1025
 _BATCH_HEADER_BYTES = 61
 
 
@@ -39,34 +45,49 @@ def reach(addresses: list[str], topic: str, partitions: int, since: float = 0) -
 
 def fill(addresses: list[str], topic: str, records: int) -> None:
     """Returns as soon as so many keyed records are acknowledged."""
-    common.run_json(_command(addresses, topic, records=records), _TIMEOUT_S)
+    common.run_json(_command(addresses, topic, load="fill", records=records), _TIMEOUT_S)
 
 
 def steady(addresses: list[str], topic: str, row: Row, seconds: float, pids: list[int]) -> Figures:
     """Runs a row's load, and watches the servers `pids` during its measured time."""
-    argv = _command(addresses, topic, rate=row.rate, window=row.window, ramp=f"{_RAMP_S}s",
+    argv = _command(addresses, topic, load=row.load, clients=row.clients, size=row.size,
+                    zstd=row.has_zstd, rate=row.rate, window=row.window, ramp=f"{_RAMP_S}s",
                     linger=f"{row.linger_ms}ms", measured=f"{seconds}s")
     with subprocess.Popen(argv, stdout=subprocess.PIPE, stderr=subprocess.PIPE, bufsize=0) as load:
         try:
             assert load.stdout is not None
-            load.stdout.readline()  # The measured time begins.
-            cores, anonymous_mb = _watch(pids, seconds)
+            cpu_s, anonymous_mb = _watch(pids, load.stdout)
             output, errors = load.communicate(timeout=_TIMEOUT_S)
         finally:
             load.kill()
     if load.returncode != 0:
         raise common.ClusterError(f"the load on {topic} failed: {errors.decode().strip()}")
     found: Figures = json.loads(output)
-    return found | {"cpu_us": cores * 1e6 / found["records_s"], "anonymous_mb": anonymous_mb}
+    operations = found.pop("operations")
+    return found | {"anonymous_mb": anonymous_mb} | {
+        name: spent * 1e6 / operations for name, spent in cpu_s.items()}
 
 
-def _watch(pids: list[int], seconds: float) -> tuple[float, float]:
-    """Returns how many cores the processes used, and the peak of their anonymous memory in MB."""
-    start, cpu, peak_kb = time.monotonic(), common.cpu_seconds(pids), 0
-    while (left := start + seconds - time.monotonic()) > 0:
+def _cpu_seconds(pids: list[int]) -> Figures:
+    """Returns the time of the processes, and of their threads by name without a number."""
+    spent: Figures = collections.defaultdict(float, cpu_us=common.cpu_seconds(pids))
+    for pid in pids:
+        for task in pathlib.Path(f"/proc/{pid}/task").iterdir():
+            with contextlib.suppress(OSError):  # The thread has ended.
+                name = (task / "comm").read_text().rstrip("-0123456789\n")
+                spent[THREAD + name] += int((task / "schedstat").read_text().split()[0]) / 1e9
+    return spent
+
+
+def _watch(pids: list[int], lines: IO[bytes]) -> tuple[Figures, float]:
+    """Returns the CPU time between the next two lines, and the peak of anonymous memory in MB."""
+    lines.readline()
+    before, peak_kb = _cpu_seconds(pids), 0
+    while not select.select([lines], [], [], 0.1)[0]:
         peak_kb = max(peak_kb, sum(map(common.anonymous_kb, pids)))
-        time.sleep(min(left, 0.1))
-    return (common.cpu_seconds(pids) - cpu) / (time.monotonic() - start), peak_kb * 1024 / 1e6
+    spent = {name: after - before[name] for name, after in _cpu_seconds(pids).items()}
+    lines.readline()
+    return spent, peak_kb * 1024 / 1e6
 
 
 def naked(program: str, row: Row, seconds: float, batch_records: float,

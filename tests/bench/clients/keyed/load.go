@@ -4,34 +4,38 @@ import (
 	"context"
 	cryptorand "crypto/rand"
 	"encoding/binary"
-	"fmt"
-	"log"
 	"math/rand/v2"
-	"slices"
 	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
+// A quarter of the value is random, so that compression has work, and an effect.
 func randomValue() []byte {
 	value := make([]byte, *size)
-	cryptorand.Read(value)
+	cryptorand.Read(value[:*size/4])
 	return value
 }
 
-func keyed(value []byte) *kgo.Record {
-	return &kgo.Record{Key: binary.BigEndian.AppendUint64(nil, rand.Uint64()), Value: value}
+// keyed returns a record with a random key, whose second half is the time at which it was due.
+func keyed(value []byte, due time.Time) *kgo.Record {
+	key := binary.BigEndian.AppendUint64(make([]byte, 0, 16), rand.Uint64())
+	return &kgo.Record{Key: binary.BigEndian.AppendUint64(key, uint64(due.UnixNano())), Value: value}
+}
+
+func dueAt(record *kgo.Record) time.Time {
+	return time.Unix(0, int64(binary.BigEndian.Uint64(record.Key[8:])))
 }
 
 // fill returns as soon as so many records are acknowledged.
-func fill(count int) map[string]float64 {
+func fill(count int) {
 	client, value := connect(kgo.MaxBufferedRecords(*window)), randomValue()
 	for range count {
-		client.Produce(context.Background(), keyed(value), func(_ *kgo.Record, err error) { must(err) })
+		client.Produce(context.Background(), keyed(value, time.Time{}),
+			func(_ *kgo.Record, err error) { must(err) })
 	}
 	flush(client)
-	return map[string]float64{"records": float64(count)}
 }
 
 // batchCounter counts the acknowledged batches, and their records.
@@ -43,48 +47,20 @@ func (c *batchCounter) OnProduceBatchWritten(
 	c.records.Add(int64(batch.NumRecords))
 }
 
-// tally has what happened in the measured time. franz-go calls promises one at a time.
-type tally struct {
-	from, until  time.Time
-	acknowledged int
-	waits        [][]time.Duration // by the second in which the record was due
-}
-
-func (t *tally) covers(at time.Time) bool { return !at.Before(t.from) && at.Before(t.until) }
-
-func (t *tally) add(due time.Time) {
-	now := time.Now()
-	if t.covers(now) {
-		t.acknowledged++
-	}
-	if t.covers(due) {
-		second := due.Sub(t.from) / time.Second
-		t.waits[second] = append(t.waits[second], now.Sub(due))
-	}
-}
-
-func percentileMs(waits []time.Duration, percent int) float64 {
-	if len(waits) == 0 {
-		return 0
-	}
-	slices.Sort(waits)
-	return waits[len(waits)*percent/100].Seconds() * 1e3
-}
-
-// measure sends keyed records, and prints a line when the measured time begins. At a rate the loop
-// is open: a record's latency counts from when it was due, however late it could be sent.
-func measure() map[string]float64 {
+// produce sends keyed records until the measured time is over, and returns the records of an
+// average batch. At a rate the loop is open: a record is due however late it can be sent.
+func produce(seen *tally, acknowledged func(*kgo.Record)) float64 {
 	buffered := *window
 	if *rate > 0 {
 		buffered = 1 << 20
 	}
 	var counter batchCounter
 	client, value := connect(kgo.MaxBufferedRecords(buffered), kgo.WithHooks(&counter)), randomValue()
-	start := time.Now()
-	seen := tally{from: start.Add(*ramp), until: start.Add(*ramp + *measured),
-		waits: make([][]time.Duration, *measured/time.Second+1)}
-	time.AfterFunc(*ramp, func() { fmt.Println("measuring") })
-	for sent := 0; ; sent++ {
+	promise := func(record *kgo.Record, err error) {
+		must(err)
+		acknowledged(record)
+	}
+	for start, sent := time.Now(), 0; ; sent++ {
 		due := time.Now()
 		if *rate > 0 {
 			due = start.Add(time.Duration(sent) * time.Second / time.Duration(*rate))
@@ -93,24 +69,51 @@ func measure() map[string]float64 {
 		if !due.Before(seen.until) {
 			break
 		}
-		client.Produce(context.Background(), keyed(value), func(_ *kgo.Record, err error) {
-			must(err)
-			seen.add(due)
-		})
+		client.Produce(context.Background(), keyed(value, due), promise)
 	}
 	flush(client)
-	if seen.acknowledged == 0 {
-		log.Fatal("no record was acknowledged in the measured time")
-	}
-	all, worst := slices.Concat(seen.waits...), 0.0
-	for _, second := range seen.waits {
-		worst = max(worst, percentileMs(second, 99))
-	}
-	return map[string]float64{
-		"records_s":     float64(seen.acknowledged) / measured.Seconds(),
-		"p50_ms":        percentileMs(all, 50),
-		"p99_ms":        percentileMs(all, 99),
-		"worst_p99_ms":  worst,
-		"batch_records": float64(counter.records.Load()) / float64(counter.batches.Load()),
-	}
+	return float64(counter.records.Load()) / float64(counter.batches.Load())
 }
+
+// produceOnly times records until they are acknowledged.
+func produceOnly() figures {
+	seen := newTally()
+	batchRecords := produce(seen, func(record *kgo.Record) { seen.add(dueAt(record)) })
+	found := seen.figures(1)
+	found["batch_records"] = batchRecords
+	return found
+}
+
+// tail times records until they reach consumers, each of which reads all partitions.
+func tail() figures {
+	seen := newTally()
+	go produce(seen, func(*kgo.Record) {})
+	deadline, cancel := context.WithDeadline(context.Background(), seen.until)
+	defer cancel()
+	inEachClient(func(int) {
+		client := connect(kgo.ConsumeTopics(*topic), kgo.ConsumeResetOffset(kgo.NewOffset().AtEnd()))
+		for deadline.Err() == nil {
+			client.PollFetches(deadline).EachRecord(func(record *kgo.Record) { seen.add(dueAt(record)) })
+		}
+	})
+	return seen.figures(*clients)
+}
+
+// backlog writes records, and times their reading. The measured time includes the writing.
+func backlog() figures {
+	announce("measuring")
+	fill(*records)
+	time.Sleep(backlogAge)
+	client, began := connect(kgo.ConsumeTopics(*topic)), time.Now()
+	for read := 0; read < *records; {
+		fetches := client.PollFetches(context.Background())
+		must(fetches.Err())
+		read += fetches.NumRecords()
+	}
+	took := time.Since(began)
+	announce("measured")
+	return figures{"operations": float64(*records), "records_s": float64(*records) / took.Seconds()}
+}
+
+// A broker trusts newer records without checking them again, which no real backlog would allow.
+const backlogAge = 6 * time.Second

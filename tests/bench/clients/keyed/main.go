@@ -1,5 +1,6 @@
-// The load of tests/bench/durable: an idempotent producer with acks=all. Its last line of output is
-// JSON. It exits with 1 if a record fails or stays unacknowledged.
+// The loads of tests/bench/durable, whose producers are idempotent and use acks=all. It prints a line
+// when the measured time begins and ends, and then JSON. It exits with 1 if an operation fails or
+// does not end.
 package main
 
 import (
@@ -20,9 +21,12 @@ const patience = 120 * time.Second
 var (
 	bootstrap = flag.String("bootstrap", "", "servers, comma separated")
 	topic     = flag.String("topic", "", "an existing topic")
+	load      = flag.String("load", "keyed", "keyed, tail, backlog, sync, txn, commit or fill")
+	clients   = flag.Int("clients", 1, "consumers of tail; clients of sync, txn and commit")
+	zstd      = flag.Bool("zstd", false, "compress the batches")
 	size      = flag.Int("size", 1000, "bytes of a record's value")
 	each      = flag.Int("each", 0, "send one record to each of so many partitions, and time that")
-	records   = flag.Int("records", 0, "send so many keyed records, and measure nothing")
+	records   = flag.Int("records", 500_000, "of backlog, and of fill, which measures nothing")
 	rate      = flag.Int("rate", 0, "records a second; 0 saturates")
 	window    = flag.Int("window", 2000, "unacknowledged records at saturation")
 	linger    = flag.Duration("linger", time.Millisecond, "how long a batch waits for records")
@@ -30,11 +34,25 @@ var (
 	measured  = flag.Duration("measured", 5*time.Second, "the measured time")
 )
 
+var loads = map[string]func() figures{
+	"keyed":   produceOnly,
+	"tail":    tail,
+	"backlog": backlog,
+	"sync":    func() figures { return repeat(sendOne) },
+	"txn":     func() figures { return repeat(commitTransaction) },
+	"commit":  func() figures { return repeat(commitOffset) },
+	"fill":    func() figures { fill(*records); return figures{} },
+}
+
 func connect(options ...kgo.Opt) *kgo.Client {
+	codec := kgo.NoCompression()
+	if *zstd {
+		codec = kgo.ZstdCompression()
+	}
 	client, err := kgo.NewClient(append(options,
 		kgo.SeedBrokers(strings.Split(*bootstrap, ",")...), kgo.DefaultProduceTopic(*topic),
 		kgo.RequiredAcks(kgo.AllISRAcks()), kgo.ProducerLinger(*linger),
-		kgo.ProducerBatchCompression(kgo.NoCompression()))...)
+		kgo.ProducerBatchCompression(codec))...)
 	must(err)
 	return client
 }
@@ -55,14 +73,12 @@ func main() {
 		log.Fatal("-bootstrap and -topic are required")
 	}
 	time.AfterFunc(*ramp+*measured+patience, func() { log.Fatal("records stay unacknowledged") })
-	var result map[string]float64
-	switch {
-	case *each > 0:
-		result = reachPartitions(*each)
-	case *records > 0:
-		result = fill(*records)
-	default:
-		result = measure()
+	run, isKnown := loads[*load]
+	if !isKnown {
+		log.Fatalf("there is no load %s", *load)
 	}
-	must(json.NewEncoder(os.Stdout).Encode(result))
+	if *each > 0 {
+		run = func() figures { return reachPartitions(*each) }
+	}
+	must(json.NewEncoder(os.Stdout).Encode(run()))
 }
