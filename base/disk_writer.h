@@ -1,7 +1,7 @@
 // base/disk_writer.h
 //
-// DiskWriter says where the writes of one log directory run, and shows a watchdog how long the
-// present one has taken. A disk that hangs returns no error.
+// DiskWriter says where the writes and syncs of one log directory run, and shows a watchdog how
+// long the present write has taken. A disk that hangs returns no error.
 //
 // Thread-safe. One write runs at a time.
 #pragma once
@@ -17,10 +17,18 @@ namespace quorate {
 // The writer of one log directory.
 class DiskWriter {
  public:
-  // Both outlive this. `thread` runs work in order, one piece at a time; null: the loop writes.
-  DiskWriter(const Clock* clock, BlockingPool* thread) : clock_(clock), thread_(thread) {}
+  // The threads of the write-ahead log. Null: the directory's other jobs share theirs.
+  struct WalPools {
+    BlockingPool* groups;  // runs work in order, one piece at a time
+    BlockingPool* checkpoints;
+  };
+
+  // All outlive this. `thread` runs work in order, one piece at a time; null: the loop writes.
+  DiskWriter(const Clock* clock, BlockingPool* thread, WalPools wal_pools = {})
+      : clock_(clock), thread_(thread), wal_pools_(wal_pools) {}
 
   BlockingPool* thread() const { return thread_; }
+  const WalPools& wal_pools() const { return wal_pools_; }
 
   void Begin() {
     is_on_this_thread() = true;
@@ -48,6 +56,7 @@ class DiskWriter {
 
   const Clock* const clock_;
   BlockingPool* const thread_;
+  const WalPools wal_pools_;
   std::atomic<int64_t> since_ = kIdle;  // microseconds
 };
 

@@ -42,6 +42,11 @@ void PosixBlockingPool::SetWidth(int width) {
   mu_.WakeAll();
 }
 
+void PosixBlockingPool::WidenOnDemand(int most) {
+  const MutexLock lock(&mu_);
+  most_ = most;
+}
+
 bool PosixBlockingPool::AddThread() {
   const auto main = [](void* self) -> void* {
     auto* const pool = static_cast<PosixBlockingPool*>(self);
@@ -60,6 +65,8 @@ void PosixBlockingPool::Run(Task work) {
   {
     const MutexLock lock(&mu_);
     queue_.push_back(std::move(work));
+    const bool waits = running_ + std::ssize(queue_) > width_;
+    if (waits && width_ < most_ && !closing_ && AddThread()) ++width_;
   }
   mu_.WakeOne();
 }

@@ -30,6 +30,8 @@ class PosixBlockingPool final : public BlockingPool {
   // Lets so much work run at once, as far as the system grants threads. A thread that is no longer
   // needed sleeps. REQUIRES: width > 0; not during destruction.
   void SetWidth(int width);
+  // From now on, work that would have to wait widens the pool, up to `most`.
+  void WidenOnDemand(int most);
 
  private:
   // False if the system grants no thread.
@@ -43,6 +45,7 @@ class PosixBlockingPool final : public BlockingPool {
   int running_ ABSL_GUARDED_BY(mu_) = 0;  // pieces of work under way
   bool closing_ ABSL_GUARDED_BY(mu_) = false;
   int width_ ABSL_GUARDED_BY(mu_) = 0;  // at most as many as there are threads
+  int most_ ABSL_GUARDED_BY(mu_) = 0;
   std::vector<pthread_t> threads_ ABSL_GUARDED_BY(mu_);
 };
 

@@ -204,6 +204,19 @@ TEST(PosixBlockingPoolTest, ItsWidthBoundsTheWorkThatRunsAtOnce) {
   while (ended < 208) std::this_thread::yield();
 }
 
+TEST(PosixBlockingPoolTest, ItWidensOnlyForWorkThatWouldWait) {
+  std::atomic<bool> may_end{false};
+  PosixBlockingPool pool(1, "test-pool");
+  pool.WidenOnDemand(3);
+  for (const int expected : {1, 2, 3, 3}) {
+    pool.Run([&] {
+      while (!may_end) std::this_thread::yield();
+    });
+    EXPECT_EQ(pool.width(), expected);
+  }
+  may_end = true;
+}
+
 TEST(PosixBlockingPoolTest, PiecesOfWorkRunAtTheSameTime) {
   std::atomic<int> inside{0};
   PosixBlockingPool pool(2, "test-pool");

@@ -10,6 +10,8 @@ namespace quorate {
 namespace {
 
 constexpr int kReadThreads = 2;  // for each log directory
+// Enough for 3,000 syncs a second at 5 ms each. More would queue in front of the WAL's own.
+constexpr int kMaxCheckpointThreads = 16;
 
 }  // namespace
 
@@ -21,9 +23,14 @@ DataThreads::DataThreads(const ThreadCounts& counts, const Clock* clock, const C
             << ", quorate.validation.threads=" << counts.validation_threads
             << ", quorate.log.writers=" << (counts.has_writers ? "true" : "false");
   for (const std::string& directory : log_directories) {
-    const std::string name = kWriterPrefix + std::to_string(writers_.size());
+    const auto start = [this, number = std::to_string(writers_.size())](const char* prefix) {
+      return &disk_threads_.emplace_back(1, prefix + number);
+    };
+    PosixBlockingPool* const checkpoints = start("checkpoint-");
+    checkpoints->WidenOnDemand(kMaxCheckpointThreads);
     writers_.try_emplace(directory, plain_clock,
-                         counts.has_writers ? &writer_threads_.emplace_back(1, name) : nullptr);
+                         counts.has_writers ? start(kWriterPrefix) : nullptr,
+                         DiskWriter::WalPools{start("wal-"), checkpoints});
   }
   if (counts.has_writers) journal_writer_ = std::make_unique<PosixBlockingPool>(1, "journal");
   if (counts.validation_threads > 0)

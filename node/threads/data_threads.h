@@ -1,7 +1,7 @@
 // node/threads/data_threads.h
 //
 // DataThreads owns the threads that assist the data loop of a real node: the read pool, the
-// validation pool, the stream loops and the writers.
+// validation pool, the stream loops, the writers and the threads of the write-ahead logs.
 //
 // Thread-compatible: owned by the main thread.
 #pragma once
@@ -46,7 +46,7 @@ class DataThreads {
 
  private:
   std::map<std::string, DiskWriter> writers_;
-  std::deque<PosixBlockingPool> writer_threads_;
+  std::deque<PosixBlockingPool> disk_threads_;
   std::unique_ptr<PosixBlockingPool> journal_writer_;
   PosixBlockingPool read_pool_;
   std::unique_ptr<PosixBlockingPool> validation_pool_;

@@ -574,6 +574,7 @@ void SimNode::SlowDown(PoolLatency latency) {
   if (!up()) return;
   running_->pool.set_latency(latency);
   running_->quorum_pool.set_latency(latency);
+  for (SimPool& pool : running_->wal_pools) pool.set_latency(latency);
   for (SimPool& writer : running_->writer_threads) writer.set_latency(latency.OfWrites());
 }
 

@@ -295,6 +295,7 @@ class SimNode {
     SimPool quorum_pool;
     SimPool validation_pool;
     std::deque<SimPool> writer_threads;
+    std::deque<SimPool> wal_pools;
     std::deque<DiskWriter> writers;
     std::optional<FileCache> cache;
     SimNetwork network;

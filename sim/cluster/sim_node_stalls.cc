@@ -16,7 +16,9 @@ void SimNode::Running::AddDisks(SimNode& owner, const ServerConfig& config, Node
     SimPool* const thread =
         has_writers ? &writer_threads.emplace_back(process, owner.pool_latency_.OfWrites(), 1)
                     : nullptr;
-    seams->writers[directory] = &writers.emplace_back(&process.cluster_clock(), thread);
+    const DiskWriter::WalPools wal{&wal_pools.emplace_back(process, owner.pool_latency_, 1),
+                                   &wal_pools.emplace_back(process, owner.pool_latency_, 8)};
+    seams->writers[directory] = &writers.emplace_back(&process.cluster_clock(), thread, wal);
   }
   seams->files = &files;
   if (plan.cached_files == 0) return;
@@ -66,6 +68,7 @@ void SimNode::WaitForDisk(Micros time, const std::string& path) {
   if (is_on_loop) return world.Spend(time);
   running_->pool.Spend(time);
   running_->quorum_pool.Spend(time);
+  for (SimPool& pool : running_->wal_pools) pool.Spend(time);
   for (SimPool& writer : running_->writer_threads) writer.Spend(time);
 }
 
@@ -77,6 +80,7 @@ PendingIo SimNode::OldestIo() const {
   Micros oldest = std::max(running_->pool.OldestRunning(), running_->quorum_pool.OldestRunning());
   for (const SimPool& writer : running_->writer_threads)
     oldest = std::max(oldest, writer.OldestRunning());
+  for (const SimPool& pool : running_->wal_pools) oldest = std::max(oldest, pool.OldestRunning());
   PendingIo io{std::min(oldest, longest), kDirectory};
   const auto alone = running_->notes_at_start.find(slow_.directory);
   if (alone != running_->notes_at_start.end() && now < slow_.stalled_until &&

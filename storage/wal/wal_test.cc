@@ -125,6 +125,17 @@ void RunWalHistory(WalWorld& world, WalWorld::Records* acked, int32_t* epoch) {
   }
 }
 
+TEST(WalTest, NoGroupIsWrittenAfterOneThatWasLost) {
+  WalWorld world;
+  ASSERT_TRUE(world.Append("a").ok());
+  world.files.set_hook([](MemoryFileSystem::Op, const std::string& path) {
+    return IsWalDataFile(path) ? absl::DataLossError("I/O error") : absl::OkStatus();
+  });
+  ASSERT_FALSE(world.Append("b").ok());
+  world.files.set_hook(nullptr);
+  EXPECT_TRUE(absl::IsDataLoss(world.Append("c")));
+}
+
 TEST(WalTest, NoPowerLossTakesASyncedEntryEvenDuringTheReplay) {
   for (uint64_t seed = 1; seed <= 150; ++seed) {
     SCOPED_TRACE(seed);

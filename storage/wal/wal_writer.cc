@@ -74,6 +74,14 @@ absl::Status WalWriter::Create() {
 
 absl::Status WalWriter::Write(int64_t generation, std::string* group) {
   const MutexLock writing(&write_mu_);
+  // A group that follows a lost one would be acknowledged behind a gap.
+  Q_RETURN_IF_ERROR(failure_);
+  absl::Status written = WriteGroup(generation, group);
+  if (!absl::IsResourceExhausted(written)) failure_ = written;
+  return written;
+}
+
+absl::Status WalWriter::WriteGroup(int64_t generation, std::string* group) {
   if (is_removed_) return absl::ResourceExhaustedError("the write-ahead log is closed");
   if (data_[0] == nullptr) Q_RETURN_IF_ERROR(Create());
   WalGroupHeader header{.nonce = nonce_, .generation = generation};

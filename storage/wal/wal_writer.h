@@ -47,7 +47,7 @@ class WalWriter {
   // Seals `group` and appends it to `generation`. REQUIRES: one call at a time; generations rise
   // by one, and only after the one before the last is released. BLOCKS. DURABLE: when OK.
   // ERRORS: kResourceExhausted: the group does not count, and later ones may succeed; else the disk
-  // has failed.
+  // has failed, and so do all later groups.
   absl::Status Write(int64_t generation, std::string* group);
 
   // No replay applies the present entries of `log`. Unless the caller has flushed the log or gives
@@ -73,6 +73,8 @@ class WalWriter {
     const MutexLock lock(&mu_);
     return oldest_;
   }
+  absl::Status WriteGroup(int64_t generation, std::string* group)
+      ABSL_EXCLUSIVE_LOCKS_REQUIRED(write_mu_);
   absl::Status Create() ABSL_EXCLUSIVE_LOCKS_REQUIRED(write_mu_);
   // Notes the size of a data file. REQUIRES: the file is durably at least that large.
   absl::Status NoteFileBytes(size_t file, int64_t bytes) ABSL_EXCLUSIVE_LOCKS_REQUIRED(write_mu_);
@@ -89,6 +91,7 @@ class WalWriter {
   std::array<std::shared_ptr<File>, 2> data_ ABSL_GUARDED_BY(write_mu_);  // null until created
   std::array<int64_t, 2> data_bytes_ ABSL_GUARDED_BY(write_mu_) = {0, 0};
   bool is_removed_ ABSL_GUARDED_BY(write_mu_) = false;
+  absl::Status failure_ ABSL_GUARDED_BY(write_mu_);
 
   Mutex state_mu_;
   bool has_state_ ABSL_GUARDED_BY(state_mu_) = false;                       // the file may exist

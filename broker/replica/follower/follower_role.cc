@@ -69,7 +69,11 @@ bool FollowerRole::FlushForFetch(Task done) {
     handle_.Run(LogHandle::Access::kWrite, [done = std::move(done)](Log*) mutable { done(); });
     return true;
   }
-  if (!MustFlushForFetch()) return false;
+  if (!MustFlushForFetch()) {
+    if (!handle_.MustAwaitWal()) return false;
+    handle_.directory()->wal().WhenRoom(std::move(done));
+    return true;
+  }
   ResumeFetch();  // of an entry that the fetcher has dropped
   after_flush_ = std::move(done);
   handle_.MakeDurable();

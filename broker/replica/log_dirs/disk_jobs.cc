@@ -10,18 +10,20 @@ bool IsDiskError(const absl::Status& status) {
 }
 
 DiskJobs::DiskJobs(const LogDirsEnv& env, int count,
-                   std::function<void(const absl::Status&)> on_late_error)
+                   std::function<void(const absl::Status&)> on_late_error,
+                   DiskWriter::WalPools wal_pools)
     : loop_(env.loop),
       common_pool_(env.pool),
       on_late_error_(std::move(on_late_error)),
       pool_(count == 1 ? env.pool : &share_.emplace(env.pool, count + 1)),  // one part is kCommon's
       read_pool_(env.read_pool == nullptr ? pool_ : env.read_pool),
-      checkpoint_share_(pool_, /*parts=*/2) {
+      wal_pools_(wal_pools.groups != nullptr ? wal_pools : DiskWriter::WalPools{pool_, pool_}) {
   if (count > 1 && env.read_pool != nullptr) read_pool_ = &read_share_.emplace(read_pool_, count);
 }
 
 BlockingPool* DiskJobs::PoolFor(DiskJob kind) {
-  if (kind == DiskJob::kCheckpoint) return &checkpoint_share_;
+  if (kind == DiskJob::kWalGroup) return wal_pools_.groups;
+  if (kind == DiskJob::kCheckpoint) return wal_pools_.checkpoints;
   if (kind == DiskJob::kCommon) return common_pool_;
   return kind == DiskJob::kRead ? read_pool_ : pool_;
 }
@@ -57,7 +59,7 @@ void DiskJobs::LeaveSource(const std::shared_ptr<Job>& job) {
 }
 
 bool DiskJobs::MaybeAbandon(const std::shared_ptr<Job>& job) {
-  if (job->kind == DiskJob::kLog || job->kind == DiskJob::kCheckpoint) return false;
+  if (job->kind < DiskJob::kFiles) return false;
   if (!job->is_abandoned.exchange(true)) loop_->Post(guard_.Wrap([job] { job->Complete(); }));
   return true;
 }

@@ -32,7 +32,8 @@ namespace quorate {
 // The kinds of jobs. Nobody waits for the last three once their disk hangs.
 enum class DiskJob : uint8_t {
   kLog,         // changes an open log or the WAL, whose state needs the result however late it is
-  kCheckpoint,  // the same on half of the share, so that the WAL's syncs never queue behind it
+  kWalGroup,    // the same on the WAL's own thread, in order
+  kCheckpoint,  // the same on the threads of the WAL's checkpoints
   kFiles,       // other work on the directory's share
   kRead,        // on its share of the read pool
   kCommon,      // on the threads that are no directory's: work on two disks, and disk statistics
@@ -53,8 +54,8 @@ class DiskJobs {
  public:
   // The broker has `count` directories. `on_late_error` gets an I/O error of a kFiles job whose
   // `done` has already run.
-  DiskJobs(const LogDirsEnv& env, int count,
-           std::function<void(const absl::Status&)> on_late_error);
+  DiskJobs(const LogDirsEnv& env, int count, std::function<void(const absl::Status&)> on_late_error,
+           DiskWriter::WalPools wal_pools = {});
 
   // Runs `work()` on a pool, and then `done(result)` on the loop, but never within the call and not
   // once this object is gone. A result that is no status arrives as an absl::StatusOr. Both
@@ -129,7 +130,7 @@ class DiskJobs {
   std::optional<PoolShare> read_share_;
   BlockingPool* const pool_;
   BlockingPool* read_pool_;
-  PoolShare checkpoint_share_;
+  const DiskWriter::WalPools wal_pools_;
   std::list<std::shared_ptr<Job>> jobs_;  // whose work has not returned
   bool hangs_ = false;
   Guard guard_;

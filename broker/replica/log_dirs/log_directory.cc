@@ -43,6 +43,10 @@ DiskWriter* WriterOf(const LogDirsEnv& env, const std::string& path) {
   return writer == env.writers.end() ? nullptr : writer->second;
 }
 
+DiskWriter::WalPools WalPoolsOf(const DiskWriter* writer) {
+  return writer == nullptr ? DiskWriter::WalPools() : writer->wal_pools();
+}
+
 // With one directory, no other could use the memory. Each takes about twice its limit at most, and
 // a request also holds the records that it has for other directories.
 int64_t MaxHeldBytes(const LogDirsEnv& env, int count) {
@@ -63,7 +67,9 @@ LogDirectory::LogDirectory(const LogDirsEnv& env, Owner* owner, std::string path
       wal_(env.loop, this,
            std::make_shared<WalWriter>(env.file_system, path_,
                                        env.random != nullptr ? env.random->Next() : 0)),
-      jobs_(env, count, [this](const absl::Status& why) { Fail(why); }) {}
+      jobs_(
+          env, count, [this](const absl::Status& why) { Fail(why); },
+          WalPoolsOf(WriterOf(env, path_))) {}
 
 void LogDirectory::Hang(const absl::Status& why) {
   StopUsing(why);  // first, so that the replicas are offline before their jobs complete

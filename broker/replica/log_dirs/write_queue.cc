@@ -55,8 +55,7 @@ WriteQueue::Ticket WriteQueue::TicketFor(int64_t Bytes::*counter, int64_t bytes)
 }
 
 bool WriteQueue::MustReject() const {
-  return is_limited() && bytes_->held > max_held_bytes_ && !running_.empty() &&
-         loop_->Now() - running_.front() >= kStallAfter;
+  return holds_too_much() && !running_.empty() && loop_->Now() - running_.front() >= kStallAfter;
 }
 
 MonoTime WriteQueue::Now() const { return loop_->Now(); }

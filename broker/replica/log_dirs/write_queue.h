@@ -74,6 +74,7 @@ class WriteQueue {
   Ticket Hold(int64_t bytes) { return is_limited() ? TicketFor(&Bytes::held, bytes) : nullptr; }
   // The policy for a full queue: records that are not being written yet are rejected.
   bool MustReject() const;
+  bool holds_too_much() const { return is_limited() && bytes_->held > max_held_bytes_; }
   // For records that are being written, and so can no longer be rejected. REQUIRES: HasRoom().
   Ticket Stage(int64_t bytes) { return is_limited() ? TicketFor(&Bytes::staged, bytes) : nullptr; }
   bool HasRoom() const { return !is_limited() || bytes_->staged < max_held_bytes_; }

@@ -11,6 +11,7 @@
 #include "base/fault_point.h"
 #include "base/status_macros.h"
 #include "broker/replica/log_dirs/saved_tail.h"
+#include "metadata/internal_topics.h"
 #include "storage/compaction.h"
 #include "storage/damage.h"
 #include "storage/log/flush_planner.h"
@@ -285,11 +286,18 @@ void LogHandle::FlushInTime() {
 
 // --- The write-ahead log ---
 
+bool LogHandle::MayUseWal() const {
+  return config_.flush_before_ack && env_->may_use_wal && !lacks_space_ && !is_leaving();
+}
+
+bool LogHandle::MustAwaitWal() const {
+  // Coordinators write little, and a late rebalance or commit would only add to the load.
+  return directory_->wal().IsFull() && MayUseWal() && !IsInternalTopic(name_.topic);
+}
+
 void LogHandle::OnSegmentWritten(const SegmentWrite& write) {
   if (log() == nullptr) return;  // only with the mutant truncate-during-write
-  const bool may_use_wal =
-      config_.flush_before_ack && env_->may_use_wal && !lacks_space_ && !is_leaving();
-  wal_.OnAppended(log()->state(), write, may_use_wal ? &directory_->wal() : nullptr);
+  wal_.OnAppended(log()->state(), write, MayUseWal() ? &directory_->wal() : nullptr);
 }
 
 void LogHandle::OnLogged(Offset end, bool is_synced) {

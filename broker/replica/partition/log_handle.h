@@ -162,6 +162,9 @@ class LogHandle final : private AppendListener, private WalClient {
   // False if the log may be emptied without Truncate.
   bool has_used_wal() const { return wal_.has_used_wal(); }
 
+  // Whether new records have to wait for WriteAheadLog::WhenRoom. REQUIRES: a log.
+  bool MustAwaitWal() const;
+
   // Flushes the records and files that wait for that, after the running job.
   void Flush(DiskJob kind = DiskJob::kLog);
   // The same, unless the write-ahead log makes all records durable, or a job is running: the owner
@@ -199,6 +202,7 @@ class LogHandle final : private AppendListener, private WalClient {
 
   // Then no flush begins by itself any more.
   bool is_leaving() const { return current_.Is<replica::Leaving>(); }
+  bool MayUseWal() const;
   // The log leaves the handle for good.
   std::unique_ptr<Log> Release();
   // True if the pool works on files of the log, while the replica uses it.

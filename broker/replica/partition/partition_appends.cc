@@ -210,16 +210,24 @@ void PartitionAppends::Reject(AppendQueue::Entry& append, absl::Status why) {
 
 bool PartitionAppends::AwaitWriter() {
   WriteQueue& queue = handle_.directory()->writes();
-  if (!handle_.is_writing() && queue.HasRoom()) return false;
+  WriteAheadLog& wal = handle_.directory()->wal();
+  const bool awaits_wal = handle_.MustAwaitWal();
+  if (!handle_.is_writing() && queue.HasRoom() && !awaits_wal) return false;
   if (!std::exchange(awaits_writer_, true)) {
     const auto drain = [this](const Log* = nullptr) {
       awaits_writer_ = false;
       Drain();
     };
-    handle_.is_writing() ? handle_.Run(LogHandle::Access::kWrite, drain)
-                         : queue.WhenRoom(partition_.guard().Wrap(drain));
+    if (handle_.is_writing()) {
+      handle_.Run(LogHandle::Access::kWrite, drain);
+    } else if (awaits_wal) {
+      wal.WhenRoom(partition_.guard().Wrap(drain));
+    } else {
+      queue.WhenRoom(partition_.guard().Wrap(drain));
+    }
   }
-  if (queue.MustReject()) {
+  if (queue.MustReject() ||
+      (awaits_wal && queue.holds_too_much() && wal.Delay() >= WriteQueue::kStallAfter)) {
     const absl::Status why =
         KafkaStatus(KafkaError::kKafkaStorageError,
                     partition_.directory() + " is stalled, and its write queue is full");

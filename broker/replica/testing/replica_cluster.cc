@@ -226,7 +226,11 @@ void ReplicaCluster::Boot(Broker* broker) {
   for (const std::string& path : options.log_directories) {
     if (!broker->has_writers) continue;
     TestPool* const thread = &broker->writer_threads.try_emplace(path, &loop_).first->second;
-    env.writers[path] = &broker->writers.try_emplace(path, &loop_.clock(), thread).first->second;
+    const DiskWriter::WalPools wal{
+        env.pool, &broker->writer_threads.try_emplace(path + " checkpoints", &loop_).first->second};
+    broker->writers.erase(path);  // It has the pool of the last start.
+    env.writers[path] =
+        &broker->writers.try_emplace(path, &loop_.clock(), thread, wal).first->second;
   }
   options.request_memory_bytes = broker->request_memory_bytes;
   options.preallocate_bytes = 0;

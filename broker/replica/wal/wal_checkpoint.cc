@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "base/check.h"
-#include "base/event_loop.h"
 #include "base/fault_point.h"
 
 namespace quorate {
@@ -11,8 +10,10 @@ namespace {
 
 // The first one may have begun before the generation's last append.
 constexpr int kFlushesPerAttempt = 2;
+constexpr double kEndsAtFilled = 0.8;
 constexpr int kMinFlushing = 4;
-constexpr int kMaxFlushing = 256;
+// For a lag of all logs. Each flush also takes some turns of the loop, which are long under load.
+constexpr int kFlushingPerLag = 128;
 
 }  // namespace
 
@@ -20,8 +21,10 @@ WalCheckpoint::WalCheckpoint(Env env, int64_t generation,
                              std::vector<std::shared_ptr<WalMember>> members)
     : env_(std::move(env)),
       generation_(generation),
-      failed_(std::move(members)),
-      max_flushing_(kMinFlushing) {}
+      logs_(members.size()),
+      failed_(std::move(members)) {
+  QCHECK_GT(logs_, 0U);
+}
 
 void WalCheckpoint::Continue() {
   for (auto& member : std::exchange(failed_, {})) waiting_.push_back({std::move(member)});
@@ -35,9 +38,15 @@ bool WalCheckpoint::IsFlushed(WalMember& member) const {
   return !env_.writer->IsCurrent(member.log, member.stream);
 }
 
+int WalCheckpoint::MaxFlushing() const {
+  const double begun = 1 - static_cast<double>(waiting_.size()) / static_cast<double>(logs_);
+  const double lag = std::max(env_.filled() / kEndsAtFilled - begun, 0.0);
+  return kMinFlushing + static_cast<int>(kFlushingPerLag * lag);
+}
+
 void WalCheckpoint::StartFlushes() {
   if (std::exchange(is_starting_, true)) return;
-  while (flushing_ < max_flushing_ && !waiting_.empty()) {
+  while (!waiting_.empty() && flushing_ < MaxFlushing()) {
     Item item = std::move(waiting_.front());
     waiting_.pop_front();
     WalClient* const client = item.member->client;
@@ -47,17 +56,15 @@ void WalCheckpoint::StartFlushes() {
       continue;
     }
     ++flushing_;
-    client->FlushThen(guard_.Wrap([this, item = std::move(item), began = env_.loop->Now()] {
+    client->FlushThen(guard_.Wrap([this, item = std::move(item)] {
       QCHECK_GT(flushing_, 0);
       --flushing_;
-      max_flushing_ += env_.loop->Now() - began < kFlushTime ? 1 : -1;
-      max_flushing_ = std::clamp(max_flushing_, kMinFlushing, kMaxFlushing);
       waiting_.push_front(item);
       StartFlushes();
     }));
   }
   is_starting_ = false;
-  if (is_done()) env_.on_done();
+  if (flushing_ == 0) env_.on_stopped();
 }
 
 }  // namespace quorate

@@ -16,8 +16,9 @@ namespace {
 // A checkpoint costs a sync for each log, so a generation grows with their number.
 constexpr int64_t kGenerationBytesPerLog = 512 << 10;
 constexpr int64_t kMinGenerationBytes = 16 << 20;
-// From here on, the largest group may not fit.
-constexpr int64_t kFullGenerationBytes = WriteAheadLog::kMaxGenerationBytes - 2 * kWalMaxGroupBytes;
+constexpr size_t kMaxSpareBuffers = 2;
+// Lets a simulation fill the WAL.
+constexpr int64_t kTinyGenerationBytes = 64 << 10;
 
 }  // namespace
 
@@ -44,15 +45,12 @@ bool WriteAheadLog::Add(const std::shared_ptr<WalMember>& member, const LogState
                  .position = write.position};
   // An empty log counts as flushed without having any files.
   if (log.bounds.flushed > log.bounds.start) entry.flushed = log.bounds.flushed;
-  const size_t needed = std::max(pending_.bytes.size(), kWalGroupHeaderBytes) +
-                        WalEntryBytes(entry, static_cast<size_t>(write.bytes));
-  const int64_t padded = WalPadded(static_cast<int64_t>(needed));
-  if (lacks_space_ || directory_->has_failed() || padded > kWalMaxGroupBytes ||
-      current_.bytes + padded > kMaxGenerationBytes) {
+  const int64_t alone = WalPadded(static_cast<int64_t>(
+      kWalGroupHeaderBytes + WalEntryBytes(entry, static_cast<size_t>(write.bytes))));
+  if (lacks_space_ || directory_->has_failed() || alone > kWalMaxGroupBytes ||
+      current_.bytes + alone > kMaxGenerationBytes) {
     return false;
   }
-  // A buffer that doubles would exceed the bound on memory.
-  if (padded > kWalMaxGroupBytes / 2) pending_.bytes.reserve(kWalMaxGroupBytes);
   WalMember::Span& span = member->SpanIn(current_.number);
   if (span.generation != current_.number) {
     span = {current_.number, write.first, write.next};
@@ -63,59 +61,115 @@ bool WriteAheadLog::Add(const std::shared_ptr<WalMember>& member, const LogState
   }
   span.next = write.next;
   entry.stream = member->stream;
-  AppendWalEntry(entry, write.pieces, &pending_.bytes);
-  if (std::exchange(member->group, groups_) != groups_) {
-    member->in_group = pending_.ends.size();
-    pending_.ends.emplace_back(member, write.next);
+  while (groups_.empty() || !TryAppend(*groups_.back(), entry, write)) BeginGroup();
+  Group& group = *groups_.back();
+  if (std::exchange(member->group, group.number) != group.number) {
+    member->in_group = group.ends.size();
+    group.ends.emplace_back(member, write.next);
   }
-  pending_.ends[member->in_group].second = write.next;
+  group.ends[member->in_group].second = write.next;
   was_used_ = true;
-  if (writing_ >= 0 || std::exchange(is_posted_, true)) return true;
-  // The other appends of this turn join the group.
-  loop_->Post(guard_.Wrap([this] {
-    is_posted_ = false;
-    MaybeWrite();
-  }));
   return true;
 }
 
-void WriteAheadLog::MaybeWrite() {
-  if (writing_ >= 0 || pending_.ends.empty()) return;
-  Group group = std::exchange(pending_, {.generation = 0, .bytes = std::move(spare_), .ends = {}});
-  pending_.bytes.clear();
-  ++groups_;
-  if (directory_->has_failed()) return;  // Its replicas go offline.
-  writing_ = group.generation = current_.number;
-  current_.bytes += WalPadded(std::ssize(group.bytes));
+std::string WriteAheadLog::Group::Take() {
+  const MutexLock lock(&mu);
+  QCHECK(!std::exchange(is_taken, true));
+  return std::move(bytes);
+}
+
+bool WriteAheadLog::TryAppend(Group& group, const WalEntry& entry, const SegmentWrite& write) {
+  const MutexLock lock(&group.mu);
+  if (group.is_taken || group.generation != current_.number) return false;
+  const int64_t padded =
+      WalPadded(static_cast<int64_t>(std::max(group.bytes.size(), kWalGroupHeaderBytes) +
+                                     WalEntryBytes(entry, static_cast<size_t>(write.bytes))));
+  if (padded > kWalMaxGroupBytes) return false;
+  // A buffer that doubles would exceed the bound on memory.
+  if (padded > kWalMaxGroupBytes / 2) group.bytes.reserve(kWalMaxGroupBytes);
+  AppendWalEntry(entry, write.pieces, &group.bytes);
+  const int64_t growth = padded - std::exchange(group.padded_bytes, padded);
+  unsynced_bytes_ += growth;
+  current_.bytes += growth;
   QCHECK_LE(current_.bytes, kMaxGenerationBytes);
+  return true;
+}
+
+void WriteAheadLog::BeginGroup() {
+  const auto group = groups_.emplace_back(std::make_shared<Group>());
+  group->number = ++last_group_;
+  group->generation = current_.number;
+  if (!spare_.empty()) {
+    const MutexLock lock(&group->mu);
+    group->bytes = std::move(spare_.back());
+    spare_.pop_back();
+  }
+  // The other appends of this turn join it, and so do later ones while the thread is busy.
+  loop_->Post(guard_.Wrap([this, group = group] { Submit(group); }));
+}
+
+void WriteAheadLog::Submit(const std::shared_ptr<Group>& group) {
+  if (directory_->has_failed()) return RemoveGroup(group);  // Its replicas go offline.
   directory_->Submit(
-      DiskJob::kLog,
-      [writer = writer_, group = std::move(group)]() mutable {
-        absl::Status status = writer->Write(group.generation, &group.bytes);
-        return std::pair(std::move(group), std::move(status));
+      DiskJob::kWalGroup,
+      [writer = writer_, group] {
+        std::string bytes = group->Take();
+        absl::Status status = writer->Write(group->generation, &bytes);
+        bytes.clear();
+        return std::pair(std::move(bytes), std::move(status));
       },
-      [this](absl::StatusOr<std::pair<Group, absl::Status>> written) {
-        OnWritten(std::move(written->first), written->second);
+      [this, group](absl::StatusOr<std::pair<std::string, absl::Status>> written) {
+        if (spare_.size() < kMaxSpareBuffers) spare_.push_back(std::move(written->first));
+        OnWritten(group, written->second);
       });
   MaybeBeginCheckpoint(/*is_due=*/loop_->Now() - current_.began > kMaxGenerationAge ||
                        BUGGIFY("wal.checkpoint_soon", 0.1));
 }
 
-void WriteAheadLog::OnWritten(Group group, const absl::Status& status) {
-  QCHECK_EQ(writing_, group.generation);
-  writing_ = -1;
+void WriteAheadLog::RemoveGroup(const std::shared_ptr<Group>& group) {
+  QCHECK_EQ(std::erase(groups_, group), 1U);
+  unsynced_bytes_ -= group->padded_bytes;
+  QCHECK_EQ(groups_.empty(), unsynced_bytes_ == 0);
+}
+
+void WriteAheadLog::OnWritten(const std::shared_ptr<Group>& group, const absl::Status& status) {
+  QCHECK(group == groups_.front());
+  RemoveGroup(group);
   if (!status.ok() && !absl::IsResourceExhausted(status)) return directory_->Fail(status);
   if (!status.ok()) {
     LOG_EVERY_T(WARNING, 10) << "partitions flush their own segments for now: " << status;
     lacks_space_ = true;
     ArmTick();
   }
-  spare_ = std::move(group.bytes);
-  MaybeWrite();
   MaybeRelease();
-  for (const auto& [member, end] : group.ends) {
+  MaybeResumeAppends();
+  for (const auto& [member, end] : group->ends) {
     if (member->client != nullptr) member->client->OnLogged(end, status.ok());
   }
+}
+
+// --- Back-pressure ---
+
+bool WriteAheadLog::IsFull() const {
+  const bool awaits_checkpoint =
+      current_.bytes >= current_.full_bytes && checkpoint_ != nullptr && !is_stuck_;
+  return (awaits_checkpoint || unsynced_bytes_ >= kMaxUnsyncedBytes) && !lacks_space_ &&
+         !directory_->is_closing() && !directory_->has_failed();
+}
+
+void WriteAheadLog::WhenRoom(Task task) {
+  if (awaiting_room_.empty()) awaiting_since_ = loop_->Now();
+  awaiting_room_.push_back(std::move(task));
+  ArmTick();  // Only a tick notices that the directory has failed, or has returned.
+}
+
+Micros WriteAheadLog::Delay() const {
+  return awaiting_room_.empty() ? Micros(0) : loop_->Now() - awaiting_since_;
+}
+
+void WriteAheadLog::MaybeResumeAppends() {
+  if (awaiting_room_.empty() || IsFull()) return;
+  for (Task& task : std::exchange(awaiting_room_, {})) directory_->writes().Admit(std::move(task));
 }
 
 // --- Checkpoints ---
@@ -129,34 +183,46 @@ Offset WriteAheadLog::FirstLogged(WalMember& member) const {
 }
 
 void WriteAheadLog::MaybeBeginCheckpoint(bool is_due) {
-  // The pending entries belong to the present generation.
-  if (checkpoint_ != nullptr || current_.members.empty() || !pending_.ends.empty()) return;
-  const int64_t large = std::clamp(std::ssize(current_.members) * kGenerationBytesPerLog,
-                                   kMinGenerationBytes, kFullGenerationBytes);
-  if (!is_due && current_.bytes < large) return;
+  if (checkpoint_ != nullptr || current_.members.empty()) return;
+  const int64_t large =
+      std::max(std::ssize(current_.members) * kGenerationBytesPerLog, kMinGenerationBytes);
+  if (!is_due && current_.bytes < std::min(large, current_.full_bytes)) return;
+  const auto filled = [this] {
+    return static_cast<double>(current_.bytes) / static_cast<double>(current_.full_bytes);
+  };
   checkpoint_ = std::make_unique<WalCheckpoint>(
-      WalCheckpoint::Env{writer_.get(), loop_, [this] { MaybeRelease(); }}, current_.number,
+      WalCheckpoint::Env{writer_.get(), filled, [this] { OnCheckpointStopped(); }}, current_.number,
       std::move(current_.members));
-  current_ = {.number = current_.number + 1, .bytes = 0, .began = MonoTime()};
+  current_ = {.number = current_.number + 1, .began = MonoTime()};
+  if (BUGGIFY("wal.fills_soon", 0.5)) current_.full_bytes = kTinyGenerationBytes;
   // A log may be in the middle of an append.
   loop_->Post(guard_.Wrap([this] {
     if (checkpoint_ != nullptr) checkpoint_->Continue();
   }));
 }
 
+void WriteAheadLog::OnCheckpointStopped() {
+  is_stuck_ = is_stuck_ || !checkpoint_->is_done();
+  MaybeRelease();
+  MaybeResumeAppends();
+}
+
 void WriteAheadLog::MaybeRelease() {
   const int64_t generation = current_.number - 1;
-  if (checkpoint_ == nullptr || !checkpoint_->is_done() || writing_ == generation ||
-      !MayUseDirectory() || std::exchange(is_releasing_, true)) {
+  const bool is_written = groups_.empty() || groups_.front()->generation > generation;
+  if (checkpoint_ == nullptr || !checkpoint_->is_done() || !is_written || !MayUseDirectory() ||
+      std::exchange(is_releasing_, true)) {
     return;
   }
   directory_->Submit(
-      DiskJob::kLog, [writer = writer_, generation] { return writer->Release(generation); },
+      DiskJob::kCheckpoint, [writer = writer_, generation] { return writer->Release(generation); },
       [this](const absl::Status& released) {
         is_releasing_ = false;
-        if (released.ok()) return checkpoint_.reset();
-        // Otherwise the next tick tries again.
-        if (!absl::IsResourceExhausted(released)) directory_->Fail(released);
+        is_stuck_ = !released.ok();  // The next tick tries again.
+        if (released.ok()) checkpoint_.reset();
+        if (!released.ok() && !absl::IsResourceExhausted(released)) directory_->Fail(released);
+        MaybeBeginCheckpoint(/*is_due=*/false);
+        MaybeResumeAppends();
       });
 }
 
@@ -171,15 +237,14 @@ void WriteAheadLog::ArmTick() {
 
 void WriteAheadLog::OnTick() {
   const bool is_idle = !std::exchange(was_used_, false);
+  MaybeResumeAppends();
   // A directory that returns has voided its entries, and the next append starts the ticks again.
   if (!MayUseDirectory()) return;
   if (checkpoint_ != nullptr) checkpoint_->Continue();
   MaybeBeginCheckpoint(is_idle);
   if (checkpoint_ != nullptr || !current_.members.empty()) return ArmTick();
   lacks_space_ = false;  // The files are empty again.
-  spare_ = std::string();
-  spare_.shrink_to_fit();
-  pending_.bytes.shrink_to_fit();
+  spare_.clear();
 }
 
 }  // namespace quorate

@@ -1,18 +1,22 @@
 // broker/replica/wal/write_ahead_log.h
 //
 // WriteAheadLog makes the small appends to many logs of one directory durable with one sync. Each
-// group has whatever arrived during the sync of the one before; no timer delays it.
+// group has whatever arrived during the sync of the one before; no timer delays it, and the WAL's
+// thread takes it without the loop.
 //
 //   Add, Add --> [ write, fdatasync ] --> WalClient::OnLogged
 //   a generation is large, old or idle --> the next one begins --> WalCheckpoint --> Release
 //
-// When the WAL is full or lacks space, Add declines, and logs sync their own segments.
+// While the WAL is full, appends wait before they enter their logs' queues, where they would block
+// the checkpoint. If it cannot make room, as without space, Add declines, and logs sync their own
+// segments.
 //
-// Thread-compatible: owned by a LogDirectory. Files are written on its pool (storage/wal/).
+// Thread-compatible: owned by a LogDirectory. Files are written on its threads (storage/wal/).
 #pragma once
 
 #include <chrono>
 #include <cstdint>
+#include <deque>
 #include <memory>
 #include <string>
 #include <utility>
@@ -21,6 +25,8 @@
 #include "absl/status/status.h"
 #include "base/clock.h"
 #include "base/guard.h"
+#include "base/mutex.h"
+#include "base/task.h"
 #include "broker/replica/timer.h"
 #include "broker/replica/wal/wal_checkpoint.h"
 #include "broker/replica/wal/wal_member.h"
@@ -37,6 +43,9 @@ class WriteAheadLog {
  public:
   // The bound of each of the two files.
   static constexpr int64_t kMaxGenerationBytes = 128 << 20;
+  // It counts as full from here on. The rest is for the appends that are being written.
+  static constexpr int64_t kFullGenerationBytes = 104 << 20;
+  static constexpr int64_t kMaxUnsyncedBytes = 24 << 20;
   static constexpr Micros kMaxGenerationAge = std::chrono::seconds(10);
   // Without an append for so long, a checkpoint empties the WAL.
   static constexpr Micros kIdleAfter = std::chrono::milliseconds(500);
@@ -56,25 +65,46 @@ class WriteAheadLog {
   // The first offset of `member` that a replay may write; the largest offset if there is none.
   Offset FirstLogged(WalMember& member) const;
 
+  // Whether new appends should wait, because work that is under way will make room.
+  bool IsFull() const;
+  // Runs `task` in a later turn, once that is over. Each log has a bounded number of them.
+  void WhenRoom(Task task);
+  // For how long appends have been waiting.
+  Micros Delay() const;
+
  private:
-  // Entries that are written together.
+  // Entries that are written together. Only `mu` and what it guards are shared with the thread.
   struct Group {
+    // Returns its entries. It gets no further ones.
+    std::string Take();
+
+    int64_t number = 0;
     int64_t generation = 0;
-    std::string bytes;
+    int64_t padded_bytes = 0;
     std::vector<std::pair<std::shared_ptr<WalMember>, Offset>> ends;
+    Mutex mu;
+    bool is_taken ABSL_GUARDED_BY(mu) = false;
+    std::string bytes ABSL_GUARDED_BY(mu);
   };
   // The generation that gets new entries.
   struct Generation {
     int64_t number = 0;
-    int64_t bytes = 0;  // without the pending group
-    MonoTime began;     // with its first entry
+    int64_t full_bytes = kFullGenerationBytes;
+    int64_t bytes = 0;
+    MonoTime began;  // with its first entry
     std::vector<std::shared_ptr<WalMember>> members = {};
   };
 
-  void MaybeWrite();
-  void OnWritten(Group group, const absl::Status& status);
+  // False if the group is taken, full, or of the generation before.
+  bool TryAppend(Group& group, const WalEntry& entry, const SegmentWrite& write);
+  void BeginGroup();
+  void Submit(const std::shared_ptr<Group>& group);
+  void OnWritten(const std::shared_ptr<Group>& group, const absl::Status& status);
+  void RemoveGroup(const std::shared_ptr<Group>& group);
+  void MaybeResumeAppends();
   // Ends the generation if it is large, or else if `is_due`, and no checkpoint is running.
   void MaybeBeginCheckpoint(bool is_due);
+  void OnCheckpointStopped();
   void MaybeRelease();
   bool MayUseDirectory() const;
   void ArmTick();
@@ -85,11 +115,13 @@ class WriteAheadLog {
   const std::shared_ptr<WalWriter> writer_;
   WalPolicy policy_;
   Generation current_;
-  Group pending_;
-  std::string spare_;         // the buffer of the last group
-  int64_t groups_ = 0;        // the number of the pending one
-  int64_t writing_ = -1;      // the generation of the group on the pool; -1: none
-  bool is_posted_ = false;    // MaybeWrite
+  std::deque<std::shared_ptr<Group>> groups_;  // not written yet, oldest first
+  std::vector<std::string> spare_;             // the buffers of the last groups
+  int64_t last_group_ = 0;
+  int64_t unsynced_bytes_ = 0;
+  std::vector<Task> awaiting_room_;
+  MonoTime awaiting_since_;
+  bool is_stuck_ = false;     // the checkpoint or its release has failed, until it is released
   bool lacks_space_ = false;  // until the next tick
   bool was_used_ = false;     // since the last tick
   bool is_releasing_ = false;
