@@ -184,6 +184,21 @@ TEST_F(LogTruncateTest, AFailedTruncationFailsTheLog) {
   EXPECT_TRUE(absl::IsUnavailable(AppendAt(*log_, BatchOf({"a"})).status()));
 }
 
+TEST_F(LogTruncateTest, RecordsThatAFailedTruncationMayHaveRemovedDoNotCountAsFlushed) {
+  for (const bool is_full : {false, true}) {
+    for (int i = 0; i < 5; ++i) ASSERT_TRUE(AppendAt(*log_, BatchOf({"a"})).ok());
+    ASSERT_TRUE(log_->Flush().ok());
+    files_.set_hook([](MemoryFileSystem::Op, const std::string& path) {
+      return path.ends_with(".log") ? absl::DataLossError("EIO") : absl::OkStatus();
+    });
+    EXPECT_FALSE(
+        (is_full ? log_->TruncateFullyAndStartAt(Offset(20)) : log_->TruncateTo(Offset(2))).ok());
+    EXPECT_EQ(log_->flushed_end_offset(), Offset(is_full ? 0 : 2));
+    files_.set_hook(nullptr);
+    Reopen(false);
+  }
+}
+
 TEST_F(LogTruncateTest, WithoutSpaceForTheNoteNothingIsCut) {  // scenario G4
   for (const char* v : {"a", "b", "c"}) ASSERT_TRUE(AppendAt(*log_, BatchOf({v})).ok());
   ASSERT_TRUE(log_->Flush().ok());

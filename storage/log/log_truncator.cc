@@ -84,6 +84,7 @@ absl::Status LogTruncator::Cut(Offset end) {
   Q_RETURN_IF_ERROR(cut < log_.bounds.flushed ? WriteMark(cut, false).Now()
                                               : log_.file_system->SyncDirectory(log_.directory));
   begun_ = true;
+  log_.bounds.flushed = std::min(log_.bounds.flushed, cut);  // also if a later step fails
   FAILPOINT("storage.before_truncate");
   Q_RETURN_IF_ERROR(DropFrom(log_, last.base() + 1).Now());
   FAILPOINT("storage.in_truncate");
@@ -104,6 +105,7 @@ absl::Status LogTruncator::Cut(Offset end) {
 DiskWork<absl::Status> LogTruncator::DropAll(Offset offset) {
   Q_CO_RETURN_IF_ERROR(co_await WriteMark(offset, true));
   begun_ = true;
+  log_.bounds.flushed = std::min(log_.bounds.flushed, log_.bounds.start);
   FAILPOINT("storage.before_emptying");
   if (log_.verifier != nullptr) {
     Q_CO_RETURN_IF_ERROR(co_await OnDisk([&] { return log_.verifier->Drop(); }));
