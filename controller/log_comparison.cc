@@ -37,7 +37,8 @@ bool CoversLog(const LogSummary& log, const LogSummary& other, const PartitionSt
   const Offset committed = CommittedEndOf(log, state);
   if (other.end <= committed) return true;
   if (log.end < CommittedEndOf(other, state)) return false;
-  const bool is_prefix = log.last_epoch == other.last_epoch
+  // A log that retention has emptied has no record that could differ.
+  const bool is_prefix = log.last_epoch == other.last_epoch || other.last_epoch == kNoLeaderEpoch
                              ? other.end <= log.end
                              : EpochBefore(log, other.end) == other.last_epoch;
   if (is_prefix) return true;

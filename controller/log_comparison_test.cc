@@ -123,6 +123,12 @@ TEST_F(LogComparisonTest, ALogThatRetentionHasEmptiedKeepsItsEndOffset) {
   }
 }
 
+TEST_F(LogComparisonTest, AnEmptiedLogDoesNotConflictWithALongerOneOfAnOlderEpoch) {
+  state_.recovery.unverified = Replicas({1, 2});
+  const LogSummary emptied{.end = Offset(2), .high_watermark = Offset(2)};
+  EXPECT_EQ(Choose({Summary({1, 1, 1}), emptied, State::kDown}), Choice(1, Basis::kProven));
+}
+
 TEST_F(LogComparisonTest, AHighWatermarkFromBeforeAnUncleanElectionProvesNothing) {
   state_.recovery.unclean_epoch = LeaderEpoch(2);
   EXPECT_EQ(Choose({Summary({1, 1, 1}, 3), Summary({1, 2}), State::kDown}), std::nullopt);
