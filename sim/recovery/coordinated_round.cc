@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <functional>
+#include <ranges>
 
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "metadata/internal_topics.h"
 #include "sim/recovery/stored_records.h"
 
@@ -116,6 +118,11 @@ void CoordinatedRound::CheckCommittedAreStored() {
   }
 }
 
+std::string CoordinatedRound::Outcome::ToString() const {
+  return absl::StrFormat("%d committed records and the group offsets %s", records.size(),
+                         absl::StrJoin(group_offsets | std::views::values, ", "));
+}
+
 void CoordinatedRound::ReadOutcome() {
   ConsumerOptions options;
   options.on_committed = [this](const PartitionName& partition, const Record& record) {
@@ -135,7 +142,15 @@ void CoordinatedRound::ReadOutcome() {
     });
   }
   cluster_.Await([this, &reader]() -> std::string {
-    if (!reader.IsAtEnd()) return "a read_committed consumer is stuck in " + topic_.name;
+    for (const PartitionName& name : PartitionsOf(topic_)) {
+      // A new leader's high watermark may lag until its followers are back.
+      const bool has_all = !ends_.has_value() || reader.position(name) >= (*ends_)[name].value();
+      if (reader.IsAtEnd(name) && has_all) continue;
+      return absl::StrFormat(
+          "a read_committed consumer is stuck in %s at offset %d, high watermark %d, error %d",
+          name.ToString(), reader.position(name), reader.high_watermark(name),
+          reader.last_error(name));
+    }
     return read_.group_offsets.size() == transactors_.size() ? "" : "an offset stays unstable";
   });
   cluster_.Kill(client);
@@ -166,9 +181,8 @@ void CoordinatedRound::Check() {
     cluster_.CountEffect("transactions checked after a recovery", committed_.size());
   } else if (read_ != before) {
     cluster_.verdict().Add("transactions",
-                           "a later recovery has changed the committed records or "
-                           "offsets of " +
-                               topic_.name);
+                           absl::StrFormat("a later recovery has changed %s from %s to %s",
+                                           topic_.name, before.ToString(), read_.ToString()));
   }
 }
 

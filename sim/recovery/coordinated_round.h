@@ -54,6 +54,7 @@ class CoordinatedRound final : private TransactionHistory, private GroupHistory 
     std::map<std::pair<PartitionName, int64_t>, TransactionName> records;  // by offset
     std::map<int32_t, int64_t> group_offsets;                              // by transactor
     bool operator==(const Outcome&) const = default;
+    std::string ToString() const;
   };
 
   // TransactionHistory

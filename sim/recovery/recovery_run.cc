@@ -67,6 +67,8 @@ class Disasters {
   // Reassigns replicas, adds a partition, and writes.
   void ChangeMetadata(const std::string& topic);
   void CheckEpochsAreAbove(const MetadataImage& lost);
+  // Whether a partition without a leader has a corrupt replica, from an earlier disaster.
+  bool AwaitsCorruptLog();
   // Starts `victim`, rescues another controller from the current metadata, and stops `victim`.
   // Returns whether that disk has caught up and become the only in-sync replica of a partition.
   bool RescueWhileOnWrongDisk(SimNode& victim);
@@ -229,6 +231,19 @@ void Disasters::CheckEpochsAreAbove(const MetadataImage& lost) {
   }
 }
 
+bool Disasters::AwaitsCorruptLog() {
+  for (const auto& [id, topic] : cluster_.image().topics()) {
+    for (const auto& [index, state] : topic.partitions) {
+      const PartitionName name{topic.name, index.value()};
+      const auto is_corrupt = [&](SimNode* node) {
+        return Contains(state.replicas, node->id()) && !DamageIn(*node, name).empty();
+      };
+      if (state.leader == kNoNode && std::ranges::any_of(cluster_.nodes(), is_corrupt)) return true;
+    }
+  }
+  return false;
+}
+
 // One controller falls behind, and the others lose their metadata.
 void Disasters::LostQuorum() {
   Nodes spare = Dispensable();
@@ -286,6 +301,8 @@ void Disasters::LostQuorum() {
   if (random_.Chance(0.7)) operator_.AddPartition(topic);
   if (cluster_.verdict().ok()) CheckEpochsAreAbove(lost);
   cluster_.Write();
+  // After a rescue, any replica may have the only copy of a record, so the operator must decide.
+  if (AwaitsCorruptLog()) ElectUncleanly();
   if (!brief.empty()) {
     cluster_.HealAndCheck();
     operator_.SetRetentionBytes(brief, -1);
