@@ -67,7 +67,7 @@ class Disasters {
   // Reassigns replicas, adds a partition, and writes.
   void ChangeMetadata(const std::string& topic);
   void CheckEpochsAreAbove(const MetadataImage& lost);
-  // Whether a partition without a leader has a corrupt replica, from an earlier disaster.
+  // Whether a partition without a leader has a replica that is corrupt, or has a torn tail.
   bool AwaitsCorruptLog();
   // Starts `victim`, rescues another controller from the current metadata, and stops `victim`.
   // Returns whether that disk has caught up and become the only in-sync replica of a partition.
@@ -301,13 +301,17 @@ void Disasters::LostQuorum() {
   if (random_.Chance(0.7)) operator_.AddPartition(topic);
   if (cluster_.verdict().ok()) CheckEpochsAreAbove(lost);
   cluster_.Write();
-  // After a rescue, any replica may have the only copy of a record, so the operator must decide.
-  if (AwaitsCorruptLog()) ElectUncleanly();
   if (!brief.empty()) {
     cluster_.HealAndCheck();
     operator_.SetRetentionBytes(brief, -1);
   }
   operator_.ResumeCleanup();
+  if (!AwaitsCorruptLog()) return;
+  for (SimNode* const node : cluster_.nodes()) node->Start();
+  cluster_.AwaitBrokers();
+  cluster_.RunFor(std::chrono::seconds(3));  // until torn tails are cut
+  // After a rescue, any replica may have the only copy of a record, so the operator must decide.
+  if (AwaitsCorruptLog()) ElectUncleanly();
 }
 
 // All directories go back to a backup.
