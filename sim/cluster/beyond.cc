@@ -5,6 +5,7 @@
 #include "base/sim/process.h"
 #include "broker/broker.h"
 #include "sim/checkers/safe_halt_checker.h"
+#include "sim/cluster/rot.h"
 #include "sim/cluster/simulation.h"
 
 namespace quorate::sim {
@@ -88,7 +89,17 @@ void Simulation::JudgeBeyond() {
   }
   after_excess_.whole = checker.whole();
   after_excess_.refused = checker.refused() + checker.withheld();
-  if (well && after_excess_.refused == 0 && verdict_.ok()) CompareReplicas();
+  if (!well || after_excess_.refused > 0) return;
+  // The reader may have had a batch as soon as one replica was repaired, and the others follow.
+  const auto is_repaired = [this] {
+    const auto is_intact = [this](const auto& node) {
+      return std::ranges::all_of(
+          partitions_, [&](const PartitionName& name) { return DamageIn(*node, name).empty(); });
+    };
+    return view_.WhatIsMissing().empty() && std::ranges::all_of(nodes_, is_intact);
+  };
+  RunUntil(is_repaired, kBeyondTimeout);
+  if (verdict_.ok()) CompareReplicas();
 }
 
 int64_t Simulation::LogEndAt(NodeId broker, const PartitionName& partition) const {
