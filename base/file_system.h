@@ -76,6 +76,8 @@ class File {
   // A file that is open only while it is used (file_cache.h) has no descriptor of its own. It
   // returns one that has, until that is dropped. Null for other files, and after an error.
   virtual std::shared_ptr<const File> Opened() const { return nullptr; }
+  // The bytes from here on are not behind the descriptor yet, and only ReadAt has them.
+  virtual int64_t written_end() const { return INT64_MAX; }
 };
 
 // Held while it lives; see FileSystem::Lock.

@@ -80,7 +80,7 @@ absl::StatusOr<std::shared_ptr<const MetadataBatch>> DecodeMetadataBatch(
 absl::StatusOr<std::vector<raft::BatchSpan>> SpansOf(std::string_view bytes) {
   std::vector<raft::BatchSpan> spans;
   if (bytes.empty()) return spans;
-  Q_ASSIGN_OR_RETURN(const std::vector<RecordBatchView> batches,
+  Q_ASSIGN_OR_RETURN(const BatchViews batches,
                      ValidateBatches(bytes, BatchLimits{}, BatchOrigin{}));
   for (const RecordBatchView& batch : batches) {
     Q_ASSIGN_OR_RETURN(std::shared_ptr<const raft::VoterSet> voters, VotersOf(batch));

@@ -49,7 +49,7 @@ absl::StatusOr<VerifiedBatches> ReadVerifiedBatches(const Log& log, Offset from,
     if (!HasRightTerm(log, batch)) return CorruptBatch(log, next, "a batch has a wrong term");
     next = batch.next_offset();
   }
-  return VerifiedBatches{bytes, *std::move(views)};
+  return VerifiedBatches{bytes, {views->begin(), views->end()}};
 }
 
 bool IsLeaderChange(const RecordBatchView& batch) {

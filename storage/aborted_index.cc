@@ -24,7 +24,8 @@ void AbortedIndex::Unload() {
 
 bool AbortedIndex::is_on_disk() const { return !list_ && crc_ != Crc32c(""); }
 
-absl::StatusOr<AbortedIndex::List> AbortedIndex::Load(FileSystem* files, const std::string& path) {
+absl::StatusOr<std::span<const AbortedTransaction>> AbortedIndex::Load(FileSystem* files,
+                                                                       const std::string& path) {
   if (list_) return *list_;
   // Kept only once it is whole: after a failed read nothing may pass for "none aborted".
   std::string bytes;

@@ -8,6 +8,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -33,8 +34,10 @@ class AbortedIndex {
 
   // Whether Load has to read the file.
   bool is_on_disk() const;
+  // The result is valid until the next change.
   // BLOCKS if is_on_disk(). ERRORS: kDataLoss if the file has another checksum; else as FileSystem.
-  absl::StatusOr<List> Load(FileSystem* files, const std::string& path);
+  absl::StatusOr<std::span<const AbortedTransaction>> Load(FileSystem* files,
+                                                           const std::string& path);
   // Null unless it is in memory.
   const List* loaded() const { return list_ ? &*list_ : nullptr; }
   // REQUIRES: it has been in memory, or ExpectCrc was called.

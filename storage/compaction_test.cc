@@ -49,7 +49,7 @@ std::string Marker(int64_t producer, bool commit) {
   return BuildEndTransactionMarker(ProducerId(producer), ProducerEpoch(0), commit, 1, 1000);
 }
 
-std::vector<RecordBatchView> BatchesOf(const Log& log, std::string* bytes) {
+BatchViews BatchesOf(const Log& log, std::string* bytes) {
   for (Offset from = log.log_start_offset(); from < log.end_offset();) {
     const auto read = log.Read(from, log.end_offset(), 300, /*at_least_one=*/true);
     QCHECK(read.ok());

@@ -30,7 +30,7 @@ int64_t Log::size_bytes() const { return state_.segments.size_bytes(); }
 
 std::map<Offset, int64_t> Log::SegmentSizes() const {
   std::map<Offset, int64_t> sizes;
-  for (const auto& [base, segment] : state_.segments) sizes.emplace(base, segment->size());
+  for (const auto& [base, segment] : state_.segments) sizes.emplace(base, segment->written_size());
   return sizes;
 }
 
@@ -52,7 +52,8 @@ void Log::UpdateConfig(const LogConfig& config) {
 std::vector<absl::StatusOr<AppendResult>> Log::AppendAsLeader(std::span<const LeaderAppend> pieces,
                                                               LeaderEpoch epoch,
                                                               const AgeNow& now) {
-  return LogAppender::AsLeader(state_, pieces, epoch, now).Now();
+  const LogAppender::Results results = LogAppender::AsLeader(state_, pieces, epoch, now).Now();
+  return {results.begin(), results.end()};
 }
 
 absl::StatusOr<AppendResult> Log::AppendAsLeader(const LeaderAppend& piece, LeaderEpoch epoch,

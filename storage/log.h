@@ -92,7 +92,7 @@ class Log {
   // Bytes of all segments.
   int64_t size_bytes() const;
   size_t segment_count() const;
-  // Bytes of each segment, by base offset.
+  // Bytes in the file of each segment, by base offset.
   std::map<Offset, int64_t> SegmentSizes() const;
   // Base offset of the first segment that begins above `offset`; the end of the log if there is
   // none.

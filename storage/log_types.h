@@ -148,6 +148,8 @@ struct LeaderAppend {
   bool may_be_reordered = false;
   uint64_t connection = 0;     // that a client's batch came by (first_batches.h)
   bool has_valid_crc = false;  // the caller has verified that of every batch
+  // It is acknowledged only once it is durable, so it need not reach the page cache at once.
+  bool may_be_deferred = false;
 };
 
 // How the producer's id, epoch and sequence compare with what the log knows.

@@ -431,7 +431,7 @@ std::unique_ptr<Segment> Segment::Snapshot() const {
   return copy;
 }
 
-absl::StatusOr<std::vector<AbortedTransaction>> Segment::Aborted() const {
+absl::StatusOr<std::span<const AbortedTransaction>> Segment::Aborted() const {
   if (aborted_.loaded() != nullptr) return *aborted_.loaded();
   return aborted_.Load(file_system_, PathOf(".txnindex"));
 }

@@ -26,6 +26,7 @@
 #include "storage/records/record_batch.h"
 #include "storage/segment_names.h"
 #include "storage/sparse_index.h"
+#include "storage/tail_buffer.h"
 #include "storage/trusted_batches.h"
 #include "storage/warm_bytes.h"
 #include "storage/zeros_ahead.h"
@@ -95,6 +96,15 @@ class Segment {
   absl::Status Reserve(int64_t bytes, int64_t largest, int64_t most_end);
   // Writes at size(). On an error the file is cut back to size(); *broken says if even that failed.
   absl::Status Write(std::span<const std::string_view> pieces, bool* broken);
+  // Whether `bytes` at size() need no further Reserve.
+  bool HasReserved(int64_t bytes) const { return size_ + bytes <= reserved_end_; }
+  // In place of Write: leaves `batches` to `tail`.
+  void Defer(TailBuffer& tail, SharedBytes batches) {
+    dirty_ = true;
+    tail.Add(&file_, size_, std::move(batches));
+  }
+  // Bytes that are in the file, and not only in the log's tail.
+  int64_t written_size() const { return file_ ? std::min(size_, file_->written_end()) : size_; }
   // The zeros that Write is to put behind `bytes` of batches; only into reserved space.
   std::string_view ZerosBehind(int64_t bytes, const ZerosAhead::Rule& rule) {
     return zeros_.Behind(size_, size_ + bytes, reserved_end_, rule);
@@ -157,7 +167,8 @@ class Segment {
   void LearnMaxTimestamp(const Segment& snapshot) const;
   // A sealed copy with the present batches, for lookups on another thread.
   std::unique_ptr<Segment> Snapshot() const;
-  absl::StatusOr<std::vector<AbortedTransaction>> Aborted() const;
+  // In the order of their markers. Valid until the segment changes or is closed.
+  absl::StatusOr<std::span<const AbortedTransaction>> Aborted() const;
   // Whether Aborted has to read a file.
   bool HasAbortedOnDisk() const { return aborted_.is_on_disk(); }
   // The CRC-32C of the transaction index. REQUIRES: the segment was written or scanned by this

@@ -29,11 +29,13 @@ constexpr size_t kCopyBytes = 64 << 10;
 // A slice of a file up to this size is copied, and leaves in one call with its neighbours; sendfile
 // would take a call and a packet of its own, and so would what follows it.
 constexpr size_t kSmallSliceBytes = 32 << 10;
-constexpr size_t kGatherBytes = 4 * kSmallSliceBytes;
+constexpr size_t kGatherBytes = 8 * kSmallSliceBytes;
 
-bool IsLargeSlice(const OutPiece& piece) {
+// Whether sendfile is to go on with `piece`, of which `skip` bytes are sent.
+bool IsLargeSlice(const OutPiece& piece, size_t skip) {
   const auto* slice = std::get_if<FileSlice>(&piece);
-  return slice != nullptr && slice->length > kSmallSliceBytes;
+  return slice != nullptr && slice->length > kSmallSliceBytes &&
+         slice->offset + static_cast<int64_t>(skip) < slice->file->written_end();
 }
 
 // For the copies of one call.
@@ -248,7 +250,7 @@ PosixConnection::Written PosixConnection::WriteQueued() {
 }
 
 ssize_t PosixConnection::WriteFront(size_t budget) {
-  return IsLargeSlice(out_.front()) ? WriteFile(budget) : WriteBytes(budget);
+  return IsLargeSlice(out_.front(), front_done_) ? WriteFile(budget) : WriteBytes(budget);
 }
 
 ssize_t PosixConnection::WriteBytes(size_t budget) {
@@ -258,9 +260,9 @@ ssize_t PosixConnection::WriteBytes(size_t budget) {
   std::span<char> space;  // that is left for copies
   bool more = false;      // a large slice follows: let its first bytes share the packet
   for (const OutPiece& piece : out_) {
-    more = IsLargeSlice(piece);
-    if (more || count == vectors.size() || total >= budget) break;
     const size_t skip = count == 0 ? front_done_ : 0;
+    more = count > 0 && IsLargeSlice(piece, skip);
+    if (more || count == vectors.size() || total >= budget) break;
     const size_t length = std::min(SizeOf(piece) - skip, budget - total);
     if (const auto* bytes = std::get_if<SharedBytes>(&piece)) {
       vectors[count++] = {const_cast<char*>(bytes->data()) + skip, length};
@@ -268,10 +270,10 @@ ssize_t PosixConnection::WriteBytes(size_t budget) {
       continue;
     }
     if (space.data() == nullptr) space = GatherSpace();
-    if (length > space.size()) break;
+    if (std::min(length, kSmallSliceBytes) > space.size()) break;
     const FileSlice& slice = std::get<FileSlice>(piece);
-    const absl::StatusOr<size_t> got =
-        slice.file->ReadAt(slice.offset + static_cast<int64_t>(skip), space.data(), length);
+    const absl::StatusOr<size_t> got = slice.file->ReadAt(
+        slice.offset + static_cast<int64_t>(skip), space.data(), std::min(length, space.size()));
     // What is wrong with it shows once it is the first.
     if (slice.is_revoked() && count > 0) break;
     if ((got.value_or(0) == 0 || slice.is_revoked()) && count == 0) return WriteFile(budget);
@@ -292,10 +294,11 @@ ssize_t PosixConnection::WriteFile(size_t budget) {
   const size_t length = std::min(slice.length - front_done_, budget);
   off_t offset = slice.offset + static_cast<off_t>(front_done_);
   const std::shared_ptr<const File> opened = slice.file->Opened();
+  const int64_t written = slice.file->written_end() - offset;
   if (const int descriptor = (opened != nullptr ? opened : slice.file)->descriptor();
-      descriptor >= 0) {
+      descriptor >= 0 && written > 0) {
     // SIGPIPE is ignored for the process (PosixNetwork): sendfile has no MSG_NOSIGNAL.
-    return sendfile(fd_, descriptor, &offset, length);
+    return sendfile(fd_, descriptor, &offset, std::min(length, static_cast<size_t>(written)));
   }
   std::vector<char> copy(std::min(length, kCopyBytes));
   const absl::StatusOr<size_t> got = slice.file->ReadAt(offset, copy.data(), copy.size());

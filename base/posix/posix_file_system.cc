@@ -234,6 +234,8 @@ absl::StatusOr<std::shared_ptr<File>> PosixFileSystem::Open(const std::string& p
                                                             OpenMode mode) {
   const SyncWatch::Scope watched = WatchWrite(mode == OpenMode::kRead ? nullptr : syncs_, path);
   Q_ASSIGN_OR_RETURN(Descriptor descriptor, OpenDescriptor(path, OpenFlags(mode)));
+  // A read after a write would change the inode each time. Only a file's owner may turn that off.
+  if (mode != OpenMode::kRead) fcntl(descriptor.get(), F_SETFL, O_NOATIME);
   return std::make_shared<PosixFile>(path, std::move(descriptor), syncs_);
 }
 

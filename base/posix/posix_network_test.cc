@@ -164,6 +164,40 @@ TEST_F(PosixNetworkTest, SmallAndLargeSlicesKeepTheirOrderThroughAFullSocket) {
   EXPECT_TRUE(client_end_.received_ == expected);
 }
 
+// Behind its descriptor, only the first 50,000 bytes are right.
+class PartlyWrittenFile final : public MemoryFile {
+ public:
+  PartlyWrittenFile(std::string bytes, std::shared_ptr<File> stored)
+      : MemoryFile(std::move(bytes)), stored_(std::move(stored)) {}
+  int descriptor() const override { return stored_->descriptor(); }
+  int64_t written_end() const override { return 50'000; }
+
+ private:
+  const std::shared_ptr<File> stored_;
+};
+
+TEST_F(PosixNetworkTest, WhatAFileHasNotWrittenYetIsSentByCopy) {
+  Join();
+  const std::string bytes = Pattern(900'000);
+  std::string expected;
+  OnServer([&] {
+    const auto stored = world_.fs().Open(world_.directory() + "/f", OpenMode::kCreate).value();
+    const std::string written = bytes.substr(0, 50'000) + std::string(9'000, '\0');
+    ASSERT_TRUE(stored->WriteAt(0, std::array{std::string_view(written)}).ok());
+    const auto file = std::make_shared<PartlyWrittenFile>(bytes, stored);
+    std::vector<OutPiece> pieces;
+    for (const int64_t offset : {7, 49'999, 50'000, 60'000}) {
+      for (const size_t length : {100U, 40'000U, 800'000U}) {
+        pieces.emplace_back(FileSlice{file, offset, length});
+        expected += bytes.substr(static_cast<size_t>(offset), length);
+      }
+    }
+    server_end_.connection_->Send(std::move(pieces));
+  });
+  EXPECT_TRUE(EventuallyClient([&] { return client_end_.received_.size() >= expected.size(); }));
+  EXPECT_TRUE(client_end_.received_ == expected);
+}
+
 TEST_F(PosixNetworkTest, ASlowStreamDoesNotHoldUpTheLoop) {
   Join();
   // More than one turn's worth each way; the timer must run in between.

@@ -393,11 +393,10 @@ void NoteUnreplayedWal(FileSystem& files, const std::string& directory) {
       (files.Exists(lock) && absl::IsFailedPrecondition(files.Lock(lock).status()))) {
     return;
   }
-  absl::FPrintF(
-      stderr,
-      "note: %s has a write-ahead log. After a power loss, the newest records may be only "
-      "there, until the node's next start replays them.\n",
-      Printable(directory));
+  absl::FPrintF(stderr,
+                "note: %s has a write-ahead log. After a crash, the newest records may be only "
+                "there, until the node's next start replays them.\n",
+                Printable(directory));
 }
 
 void RegisterLogCommands(Command app) {

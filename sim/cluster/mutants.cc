@@ -154,6 +154,16 @@ const std::vector<Mutant>& Mutants() {
       {"G28", "wal-ignores-faults", "--scenario G28c"},
       // A replay removes the write-ahead log after a sync of the whole disk, which hides errors.
       {"G28", "wal-trusts-syncfs", "--scenario G28e"},
+      // A flush leaves the log's tail in memory.
+      {"G29", "tail-stays-at-flush", "--scenario G29a"},
+      // A tail counts as written although its write has failed.
+      {"G29", "tail-dropped-after-error", "--scenario G29a"},
+      // A log changes its disk although its tail could not be written.
+      {"G29", "tail-left-by-move", "--scenario G29b"},
+      // A log is opened again without the tail that it had.
+      {"G29", "tail-forgotten-by-void", "--scenario G29b"},
+      // The write of a record with acks=1 is deferred.
+      {"G29", "tail-takes-acks-one", "--scenario G29c"},
       // No scrub reads logs back.
       {"G21", "never-scrub", "--scenario G21b"},
       // A copy on another disk keeps what was cut off the log while it was made.

@@ -185,6 +185,7 @@ struct Scenario {
   // The first so many nodes are controllers and brokers, the others brokers only.
   int controllers = 3;
   std::vector<TopicPlan> topics;
+  std::vector<TopicPlan> script_topics;  // which only the script writes and reads
   bool has_os_topic = false;
   int producers = 2;
   ProducerOptions producer;

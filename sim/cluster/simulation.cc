@@ -205,6 +205,7 @@ std::vector<TopicPlan> Simulation::Topics() const {
   if (scenario_.brief_writers > 0) topics.push_back(BriefTopic());
   if (scenario_.profile == Profile::kSlow) topics.push_back(AcksOneTopic());
   if (scenario_.renews_topic) topics.push_back(RenewedTopic());
+  topics.insert(topics.end(), scenario_.script_topics.begin(), scenario_.script_topics.end());
   if (scenario_.users > 0) {
     for (TopicPlan& topic : UserTopics()) topics.push_back(std::move(topic));
   }

@@ -20,7 +20,7 @@ namespace {
 // log.
 SimDisk::Tree ReplayedFilesOf(const SimNode& node, const std::string& log_dir) {
   SimDisk::Tree tree = node.disk().Copy(log_dir);
-  if (node.up() || !tree.files.contains(std::string("/") + kWalStateName)) return tree;
+  if (!tree.files.contains(std::string("/") + kWalStateName)) return tree;
   SeededRandom unused(0);
   SimDisk copy(unused);
   SimFileSystem files(copy);

@@ -8,7 +8,7 @@ const std::vector<DirectedScenario>& DirectedScenarios() {
     for (auto* group : {&ReplicationScenarios, &IsrScenarios, &QuorumScenarios, &DiskScenarios,
                         &CompactionScenarios, &ClockScenarios, &HandScenarios, &MoveScenarios,
                         &QuotaScenarios, &VoterDiskScenarios, &SchemaScenarios, &FetchScenarios,
-                        &WalScenarios, &RestartScenarios}) {
+                        &WalScenarios, &TailScenarios, &RestartScenarios}) {
       for (const DirectedScenario& one : (*group)()) list->push_back(one);
     }
     return list;

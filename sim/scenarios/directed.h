@@ -44,6 +44,7 @@ std::vector<DirectedScenario> QuotaScenarios();
 std::vector<DirectedScenario> SchemaScenarios();
 std::vector<DirectedScenario> FetchScenarios();
 std::vector<DirectedScenario> WalScenarios();
+std::vector<DirectedScenario> TailScenarios();
 std::vector<DirectedScenario> RestartScenarios();
 
 }  // namespace quorate::sim

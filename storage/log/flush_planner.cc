@@ -157,6 +157,7 @@ void FlushPlanner::AddEpochsAndManifest(LogState& log, FlushJob* job) {
 DiskWork<FlushJob> FlushPlanner::Prepare(LogState& log) {
   absl::Status refused = log.Usable();
   if (refused.ok() && log.needs_rewrite) refused = co_await log.RewriteRecovered();
+  if (refused.ok() && !MUTANT("tail-stays-at-flush")) refused = co_await log.WriteOutTail();
   const bool has_work = !log.segments.empty() && refused.ok();
   if (has_work && log.times.has_note()) {
     const LogTimes::Note note = *log.times.TakeNote();
@@ -282,6 +283,7 @@ absl::Status FlushPlanner::Flush(LogState& log) {
 
 absl::StatusOr<FlushJob> FlushPlanner::PrepareClose(LogState& log) {
   Q_RETURN_IF_ERROR(log.Usable());
+  Q_RETURN_IF_ERROR(log.WriteOutTail().Now());
   if (const absl::Status cut = log.segments.active().CutZeros(); !cut.ok()) {
     return absl::IsResourceExhausted(cut) ? cut : log.Fail(cut);
   }

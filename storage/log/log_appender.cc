@@ -31,12 +31,13 @@ bool LogAppender::IsBatchTooLarge(const absl::Status& status) {
 
 void LogAppender::Staged::Clear() {
   pieces.clear();
-  headers.clear();
+  later_headers.clear();
   batches.clear();
   decided.clear();
   undo.clear();
   results.clear();
   bytes = 0;
+  may_be_deferred = true;
 }
 
 // --- Segments and writes ---
@@ -91,14 +92,39 @@ std::optional<LeaderEpochCache> LogAppender::EpochsToNote() const {
   return epochs;
 }
 
+SegmentWrite LogAppender::StagedWrite() const {
+  return {staged_.batches.front().position, staged_.bytes, staged_.pieces, log_.bounds.end, next_};
+}
+
+bool LogAppender::MaybeDefer() {
+  if (staged_.batches.empty()) return false;
+  Segment& segment = log_.segments.active();
+  // A copy-on-write file system may lack the reserved space after all.
+  const bool has_space =
+      segment.HasReserved(staged_.bytes) || BUGGIFY("storage.defer_unreserved", 1.0);
+  if (!staged_.may_be_deferred || log_.listener == nullptr || !has_space || log_.needs_rewrite ||
+      log_.times.has_note() || EpochsToNote().has_value()) {
+    return false;
+  }
+  std::optional<SharedBytes> copy = log_.listener->MaybeDefer(StagedWrite());
+  if (!copy.has_value()) return false;
+  QCHECK_EQ(static_cast<int64_t>(copy->size()), staged_.bytes);
+  segment.Defer(*log_.tail, *std::move(copy));
+  Publish();
+  staged_.Clear();
+  return true;
+}
+
 DiskWork<absl::Status> LogAppender::Commit() {
   if (staged_.batches.empty()) co_return absl::OkStatus();
-  if (log_.needs_rewrite) {
-    const absl::Status rewritten = co_await log_.RewriteRecovered();
-    if (!rewritten.ok()) {
-      Undo(rewritten);
+  if (log_.needs_rewrite || log_.has_tail()) {
+    DiskWork<absl::Status> earlier =
+        log_.needs_rewrite ? log_.RewriteRecovered() : log_.WriteOutTail();
+    const absl::Status written = co_await earlier;
+    if (!written.ok()) {
+      Undo(written);
       staged_.Clear();
-      co_return rewritten;
+      co_return written;
     }
   }
   Segment& segment = log_.segments.active();
@@ -130,7 +156,9 @@ DiskWork<absl::Status> LogAppender::Commit() {
   absl::Status status = co_await OnDisk(write);
   QCHECK_EQ(log_.bounds.truncations, truncations);
   if (status.ok()) {
+    const SegmentWrite written = StagedWrite();
     Publish();
+    if (log_.listener != nullptr) log_.listener->OnSegmentWritten(written);
   } else {
     if (broken) status = log_.Fail(status);
     Undo(status);
@@ -153,10 +181,7 @@ void LogAppender::Publish() {
     }
   }
   QCHECK_GT(next_, log_.bounds.end);
-  const Offset first = std::exchange(log_.bounds.end, next_);
-  if (log_.listener == nullptr) return;
-  log_.listener->OnSegmentWritten(
-      {staged_.batches.front().position, staged_.bytes, staged_.pieces, first, next_});
+  log_.bounds.end = next_;
 }
 
 void LogAppender::Undo(const absl::Status& why) {
@@ -181,7 +206,7 @@ void LogAppender::StageProducer(const RecordBatchView& batch, Offset base, WallM
 
 // --- Leaders ---
 
-absl::StatusOr<bool> LogAppender::AcceptProducers(const std::vector<RecordBatchView>& batches,
+absl::StatusOr<bool> LogAppender::AcceptProducers(const BatchViews& batches,
                                                   const LeaderAppend& piece, size_t index,
                                                   AppendResult* result) {
   for (const RecordBatchView& batch : batches) {
@@ -206,16 +231,15 @@ absl::StatusOr<bool> LogAppender::AcceptProducers(const std::vector<RecordBatchV
   return true;
 }
 
-absl::StatusOr<std::vector<RecordBatchView>> LogAppender::Judge(const LeaderAppend& piece,
-                                                                size_t index,
-                                                                AppendResult* result) {
+absl::StatusOr<BatchViews> LogAppender::Judge(const LeaderAppend& piece, size_t index,
+                                              AppendResult* result) {
   const bool client = piece.origin == AppendOrigin::kClient;
   BatchLimits limits;
   limits.max_batch_bytes =
       std::min<int64_t>(log_.config.max_batch_bytes, log_.config.segment_bytes);
   limits.max_batches = client ? 1 : INT32_MAX;
   limits.control_allowed = !client;
-  absl::StatusOr<std::vector<RecordBatchView>> batches =
+  absl::StatusOr<BatchViews> batches =
       ValidateBatches(piece.batches.view(), limits, {.has_valid_crc = piece.has_valid_crc});
   if (absl::IsResourceExhausted(batches.status())) return TooLarge(batches.status());
   if (!batches.ok()) return batches;
@@ -225,7 +249,7 @@ absl::StatusOr<std::vector<RecordBatchView>> LogAppender::Judge(const LeaderAppe
                                                       result->bytes, log_.config.segment_bytes));
   }
   Q_ASSIGN_OR_RETURN(const bool accepted, AcceptProducers(*batches, piece, index, result));
-  if (!accepted) return std::vector<RecordBatchView>();
+  if (!accepted) return BatchViews();
   int64_t records = 0;
   for (const RecordBatchView& batch : *batches) {
     result->max_timestamp = std::max(result->max_timestamp, batch.max_timestamp());
@@ -240,7 +264,8 @@ absl::StatusOr<std::vector<RecordBatchView>> LogAppender::Judge(const LeaderAppe
 
 void LogAppender::StageLeaderBatch(const RecordBatchView& batch, const LeaderAppend& piece,
                                    LeaderEpoch epoch) {
-  std::array<char, kBatchHeaderBytes>& header = staged_.headers.emplace_front();
+  Header& header =
+      staged_.batches.empty() ? staged_.first_header : staged_.later_headers.emplace_front();
   std::copy_n(batch.bytes().data(), kBatchHeaderBytes, header.data());
   PatchBatchHeader(header.data(), next_, epoch);
   WallMillis newest = batch.max_timestamp();
@@ -278,7 +303,7 @@ DiskWork<LogAppender::Results> LogAppender::AsLeader(LogState& log,
     }
     const LeaderAppend& piece = pieces[i];
     AppendResult& result = *results[i];  // a write that fails touches earlier results only
-    absl::StatusOr<std::vector<RecordBatchView>> batches = appender.Judge(piece, i, &result);
+    absl::StatusOr<BatchViews> batches = appender.Judge(piece, i, &result);
     if (batches.ok() && batches->empty()) continue;
     if (batches.ok()) {
       const Extent extent{result.bytes, batches->size(), result.last_offset, result.max_timestamp};
@@ -297,8 +322,10 @@ DiskWork<LogAppender::Results> LogAppender::AsLeader(LogState& log,
     }
     for (const RecordBatchView& batch : *batches) appender.StageLeaderBatch(batch, piece, epoch);
     appender.staged_.results.push_back(i);
+    if (!piece.may_be_deferred) appender.staged_.may_be_deferred = false;
   }
-  IgnoreError(co_await appender.Commit(), "given to the pieces' results");
+  if (!appender.MaybeDefer())
+    IgnoreError(co_await appender.Commit(), "given to the pieces' results");
   co_return std::move(results);
 }
 
@@ -398,7 +425,8 @@ DiskWork<absl::StatusOr<AppendResult>> LogAppender::AsFollower(LogState& log, Sh
     appender.StageFollowerBatch(batch, &result);
     rest.remove_prefix(static_cast<size_t>(batch.size_bytes()));
   }
-  Q_CO_RETURN_IF_ERROR(co_await appender.Commit());  // what precedes a refusal is good
+  // What precedes a refusal is good.
+  if (!appender.MaybeDefer()) Q_CO_RETURN_IF_ERROR(co_await appender.Commit());
   Q_CO_RETURN_IF_ERROR(refusal);
   if (start_within != kNoOffset) {
     Q_CO_RETURN_IF_ERROR(LogRetention::RaiseStart(log, start_within).status());

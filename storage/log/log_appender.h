@@ -2,7 +2,8 @@
 //
 // LogAppender appends the batches of one call to a log. On the owner's thread it checks them,
 // assigns offsets and stages them; one step then reserves space and writes all that is staged.
-// Readers see the batches only when that step has ended.
+// Readers see the batches only when that step has ended. A write that the listener defers
+// (tail_buffer.h) takes no step.
 //
 //   Stage* --> Commit: [ reserve, note epochs, pwritev ] --> publish the end offset
 //
@@ -30,7 +31,7 @@ namespace quorate {
 // One append. Log documents the results and errors.
 class LogAppender {
  public:
-  using Results = std::vector<absl::StatusOr<AppendResult>>;
+  using Results = absl::InlinedVector<absl::StatusOr<AppendResult>, 1>;
 
   // `log` and `pieces` outlive the work.
   static DiskWork<Results> AsLeader(LogState& log, std::span<const LeaderAppend> pieces,
@@ -49,15 +50,18 @@ class LogAppender {
     Offset last;
     WallMillis max_timestamp = kNoTimestamp;
   };
+  using Header = std::array<char, kBatchHeaderBytes>;
   // What goes into one write at the end of the active segment. Most have one batch, or a few.
   struct Staged {
     absl::InlinedVector<std::string_view, 9> pieces;
-    std::forward_list<std::array<char, kBatchHeaderBytes>> headers;  // patched copies
+    Header first_header;  // a patched copy
+    std::forward_list<Header> later_headers;
     absl::InlinedVector<BatchFacts, 4> batches;
     std::vector<std::pair<size_t, DecidedTransaction>> decided;  // with the batch's number
-    std::vector<LogProducers::Before> undo;
+    absl::InlinedVector<LogProducers::Before, 1> undo;
     absl::InlinedVector<size_t, 4> results;  // the caller's pieces that fail if this write does
     int64_t bytes = 0;
+    bool may_be_deferred = true;
 
     void Clear();
   };
@@ -67,11 +71,9 @@ class LogAppender {
       : log_(log), now_(now), results_(results), next_(log.bounds.end) {}
 
   // Returns the batches to append; none if `result` has another verdict than kAccept.
-  absl::StatusOr<std::vector<RecordBatchView>> Judge(const LeaderAppend& piece, size_t index,
-                                                     AppendResult* result);
-  absl::StatusOr<bool> AcceptProducers(const std::vector<RecordBatchView>& batches,
-                                       const LeaderAppend& piece, size_t index,
-                                       AppendResult* result);
+  absl::StatusOr<BatchViews> Judge(const LeaderAppend& piece, size_t index, AppendResult* result);
+  absl::StatusOr<bool> AcceptProducers(const BatchViews& batches, const LeaderAppend& piece,
+                                       size_t index, AppendResult* result);
   void StageLeaderBatch(const RecordBatchView& batch, const LeaderAppend& piece, LeaderEpoch epoch);
   // Returns the whole batch at the start of `bytes`, if it may follow one of `last_epoch`.
   absl::StatusOr<std::optional<RecordBatchView>> NextFollowerBatch(std::string_view bytes,
@@ -92,6 +94,10 @@ class LogAppender {
   DiskWork<absl::Status> MakeRoom();
   // Writes what is staged, and publishes it.
   DiskWork<absl::Status> Commit();
+  // Leaves what is staged to the listener and the log's tail, if that needs no other change on the
+  // disk and the listener agrees.
+  bool MaybeDefer();
+  SegmentWrite StagedWrite() const;
   // The epochs to note before the write; nullopt if the note has them.
   std::optional<LeaderEpochCache> EpochsToNote() const;
   void Publish();

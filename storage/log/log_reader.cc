@@ -102,11 +102,11 @@ absl::StatusOr<std::vector<AbortedTransaction>> LogReader::AbortedTransactions(O
   if (log_.segments.empty()) return found;
   auto it = log_.segments.Holding(from);
   for (; it != log_.segments.end(); ++it) {
-    Q_ASSIGN_OR_RETURN(std::vector<AbortedTransaction> aborted, it->second->Aborted());
-    for (const AbortedTransaction& transaction : aborted) {
-      if (transaction.last_offset >= from && transaction.first_offset < upper) {
-        found.push_back(transaction);
-      }
+    Q_ASSIGN_OR_RETURN(const std::span<const AbortedTransaction> aborted, it->second->Aborted());
+    const auto first =
+        std::ranges::lower_bound(aborted, from, {}, &AbortedTransaction::last_offset);
+    for (const AbortedTransaction& transaction : std::span(first, aborted.end())) {
+      if (transaction.first_offset < upper) found.push_back(transaction);
       // All that began below it were decided by then; later entries begin at or above `upper`.
       if (transaction.last_stable_offset >= upper) return found;
     }

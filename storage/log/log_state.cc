@@ -138,7 +138,14 @@ DiskWork<absl::Status> LogState::EnsureActive() {
   co_return absl::OkStatus();
 }
 
+DiskWork<absl::Status> LogState::WriteOutTail() {
+  if (!has_tail()) co_return absl::OkStatus();
+  const absl::Status written = co_await OnDisk([&] { return tail->WriteOut(); });
+  co_return written.ok() || absl::IsResourceExhausted(written) ? written : Fail(written);
+}
+
 DiskWork<absl::Status> LogState::RollActive() {
+  Q_CO_RETURN_IF_ERROR(co_await WriteOutTail());
   const Offset base = bounds.end;
   Segment& old = segments.active();
   absl::Status cut;

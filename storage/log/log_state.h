@@ -32,6 +32,7 @@
 #include "storage/log_producers.h"
 #include "storage/log_times.h"
 #include "storage/log_types.h"
+#include "storage/tail_buffer.h"
 #include "storage/verify/log_verifier.h"
 
 namespace quorate {
@@ -60,6 +61,12 @@ struct SegmentWrite {
 class AppendListener {
  public:
   virtual void OnSegmentWritten(const SegmentWrite& write) = 0;
+  // Offers it a write before that is made. If it returns a copy of the batches, that becomes a part
+  // of the log's tail, and no OnSegmentWritten follows. It must have created the tail, must make
+  // the copy durable, and must have the tail written out soon.
+  virtual std::optional<SharedBytes> MaybeDefer(const SegmentWrite& /*write*/) {
+    return std::nullopt;
+  }
 
  protected:
   ~AppendListener() = default;
@@ -87,6 +94,8 @@ struct LogState {
   // Adds an aborted transaction to the index of `segment`, which has its marker.
   void IndexDecided(const DecidedTransaction& decided, Segment* segment);
 
+  bool has_tail() const { return tail != nullptr && !tail->empty(); }
+
   // --- In a step. All of them BLOCK ---
 
   absl::Status WriteMetadata();
@@ -98,6 +107,9 @@ struct LogState {
 
   // Creates the directory, its small files and the first segment, unless the log has segments.
   DiskWork<absl::Status> EnsureActive();
+  // Writes the tail into the active segment's file.
+  // ERRORS: kResourceExhausted, and the tail stays; else the log has failed.
+  DiskWork<absl::Status> WriteOutTail();
   // Begins a new segment at the log end. After an error the old one stays active.
   DiskWork<absl::Status> RollActive();
   // Makes the unflushed batches that recovery has found durable (rewrite.h). Nothing is
@@ -126,6 +138,7 @@ struct LogState {
   uint64_t swaps = 0;
   bool needs_rewrite = false;  // until RewriteRecovered has succeeded
   AppendListener* listener = nullptr;
+  std::shared_ptr<TailBuffer> tail;  // null until the listener needs it
   // Segments that must stay: a flush is writing their indexes, or a swap is replacing them.
   std::vector<Offset> indexed_now;
   std::vector<Offset> swapped_now;

@@ -48,6 +48,7 @@ DiskWork<absl::Status> LogTruncator::DropFrom(LogState& log, Offset base) {
   while (!log.segments.empty() && log.segments.active().base() >= base) {
     const Segment& segment = log.segments.active();
     const auto remove = [&]() -> absl::Status {
+      if (log.tail != nullptr) log.tail->Discard();
       for (const char* suffix : {".txnindex", ".timeindex", ".index", ".log"}) {
         const std::string path = segment.PathOf(suffix);
         if (log.file_system->Exists(path)) Q_RETURN_IF_ERROR(log.file_system->Remove(path));
@@ -76,6 +77,7 @@ absl::Status LogTruncator::TruncateTo(LogState& log, Offset end) {
 }
 
 absl::Status LogTruncator::Cut(Offset end) {
+  Q_RETURN_IF_ERROR(log_.WriteOutTail().Now());
   // Which batch holds `end`, before anything is touched.
   Segment& last = *log_.segments.Holding(end)->second;
   Q_ASSIGN_OR_RETURN(const BatchFacts batch, last.BatchHolding(end, log_.marks.get().gaps_to));

@@ -154,10 +154,9 @@ absl::Status CheckStoredBatch(const RecordBatchView& batch, Offset base,
                       epoch.value_or(batch.leader_epoch()).value()));
 }
 
-absl::StatusOr<std::vector<RecordBatchView>> ValidateBatches(std::string_view bytes,
-                                                             const BatchLimits& limits,
-                                                             BatchOrigin origin) {
-  std::vector<RecordBatchView> batches;
+absl::StatusOr<BatchViews> ValidateBatches(std::string_view bytes, const BatchLimits& limits,
+                                           BatchOrigin origin) {
+  BatchViews batches;
   size_t position = 0;
   if (bytes.empty()) return absl::InvalidArgumentError("no batch");
   while (position < bytes.size()) {

@@ -20,6 +20,7 @@
 #include <string_view>
 #include <vector>
 
+#include "absl/container/inlined_vector.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/clock.h"
@@ -96,6 +97,8 @@ class RecordBatchView {
   std::string_view bytes_;
 };
 
+using BatchViews = absl::InlinedVector<RecordBatchView, 1>;
+
 // The limits that ValidateBatches checks.
 struct BatchLimits {
   // Largest whole batch, in bytes (max.message.bytes).
@@ -118,9 +121,8 @@ struct BatchOrigin {
   bool compacted_allowed = false;
   bool has_valid_crc = false;  // the caller has verified it
 };
-absl::StatusOr<std::vector<RecordBatchView>> ValidateBatches(std::string_view bytes,
-                                                             const BatchLimits& limits,
-                                                             BatchOrigin origin);
+absl::StatusOr<BatchViews> ValidateBatches(std::string_view bytes, const BatchLimits& limits,
+                                           BatchOrigin origin);
 
 // Checks one parsed batch as ValidateBatches does (CRC included).
 absl::Status ValidateBatch(const RecordBatchView& batch, const BatchLimits& limits,

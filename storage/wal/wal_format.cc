@@ -14,11 +14,6 @@ constexpr size_t kWalStateHeaderBytes = 4 + 2 + 6 * 8;
 constexpr size_t kWalEntryHeaderBytes = 51;
 constexpr size_t kWalCrcBytes = 4;
 
-void StoreWalChecksum(std::string* bytes) {
-  const uint32_t crc = Crc32c(std::string_view(*bytes).substr(kWalCrcBytes));
-  StoreBe32(bytes->data(), static_cast<int32_t>(crc));
-}
-
 }  // namespace
 
 std::string WalFileName(int64_t generation) { return generation % 2 == 0 ? "wal.0" : "wal.1"; }
@@ -31,11 +26,9 @@ size_t WalEntryBytes(const WalEntry& entry, size_t batch_bytes) {
   return kWalEntryHeaderBytes + entry.log.size() + batch_bytes;
 }
 
-void AppendWalEntry(const WalEntry& entry, std::span<const std::string_view> pieces,
-                    std::string* group) {
+void StoreWalEntry(const WalEntry& entry, std::span<const std::string_view> pieces, char* out) {
   QCHECK_LE(entry.position, INT32_MAX);
   QCHECK_LE(entry.log.size(), size_t{INT16_MAX});
-  if (group->empty()) group->resize(kWalGroupHeaderBytes);
   size_t batch_bytes = 0;
   for (const std::string_view piece : pieces) batch_bytes += piece.size();
   std::array<char, kWalEntryHeaderBytes> header;
@@ -47,8 +40,9 @@ void AppendWalEntry(const WalEntry& entry, std::span<const std::string_view> pie
   StoreBe16(&header[40], static_cast<int16_t>(entry.log.size()));
   header[42] = entry.is_first_segment ? 1 : 0;
   StoreBe64(&header[43], entry.flushed.value());
-  group->append(header.data(), header.size()).append(entry.log);
-  for (const std::string_view piece : pieces) group->append(piece);
+  out = std::copy(header.begin(), header.end(), out);
+  out += entry.log.copy(out, entry.log.size());
+  for (const std::string_view piece : pieces) out += piece.copy(out, piece.size());
 }
 
 std::optional<std::string_view> TakeWalEntry(std::string_view* entries, WalEntry* entry) {
@@ -71,18 +65,22 @@ std::optional<std::string_view> TakeWalEntry(std::string_view* entries, WalEntry
   return batches;
 }
 
-void SealWalGroup(const WalGroupHeader& header, std::string* group) {
-  QCHECK_GT(group->size(), kWalGroupHeaderBytes);
-  QCHECK_LE(std::ssize(*group), kWalMaxGroupBytes);
+std::array<char, kWalGroupHeaderBytes> SealWalGroup(const WalGroupHeader& header,
+                                                    std::span<const SharedBytes> entries) {
+  QCHECK_GT(header.bytes, int64_t{kWalGroupHeaderBytes});
+  QCHECK_LE(header.bytes, kWalMaxGroupBytes);
   QCHECK_EQ(header.position % kWalBlockBytes, 0);
-  char* const bytes = group->data();
-  StoreBe32(bytes + 4, static_cast<int32_t>(group->size()));
+  std::array<char, kWalGroupHeaderBytes> sealed;
+  char* const bytes = sealed.data();
+  StoreBe32(bytes + 4, static_cast<int32_t>(header.bytes));
   StoreBe64(bytes + 8, static_cast<int64_t>(header.nonce));
   StoreBe64(bytes + 16, header.generation);
   StoreBe64(bytes + 24, header.position);
   StoreBe64(bytes + 32, header.previous_bytes);
-  StoreWalChecksum(group);
-  group->resize(static_cast<size_t>(WalPadded(std::ssize(*group))));
+  uint32_t crc = Crc32c({bytes + kWalCrcBytes, sealed.size() - kWalCrcBytes});
+  for (const SharedBytes& piece : entries) crc = Crc32cExtend(crc, piece.view());
+  StoreBe32(bytes, static_cast<int32_t>(crc));
+  return sealed;
 }
 
 std::optional<WalGroupHeader> ParseWalGroupHeader(std::string_view bytes) {
@@ -111,7 +109,8 @@ std::string WalState::Serialize() const {
   for (const int64_t synced : synced_bytes) AppendBe64(&bytes, synced);
   for (const int64_t size : file_bytes) AppendBe64(&bytes, size);
   for (const uint64_t stream : voided) AppendBe64(&bytes, static_cast<int64_t>(stream));
-  StoreWalChecksum(&bytes);
+  const uint32_t crc = Crc32c(std::string_view(bytes).substr(kWalCrcBytes));
+  StoreBe32(bytes.data(), static_cast<int32_t>(crc));
   return bytes;
 }
 

@@ -18,6 +18,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/bytes.h"
 #include "base/ids.h"
 #include "base/uuid.h"
 
@@ -48,10 +49,8 @@ struct WalEntry {
 
 // What an entry takes in a group.
 size_t WalEntryBytes(const WalEntry& entry, size_t batch_bytes);
-// Adds an entry whose batches are `pieces`, back to back. An empty `group` gets room for its
-// header.
-void AppendWalEntry(const WalEntry& entry, std::span<const std::string_view> pieces,
-                    std::string* group);
+// Writes an entry to `out`, which has room for it. It ends with its batches, which are `pieces`.
+void StoreWalEntry(const WalEntry& entry, std::span<const std::string_view> pieces, char* out);
 // Removes the first entry from `entries`, and returns its batches; nullopt if it is malformed.
 std::optional<std::string_view> TakeWalEntry(std::string_view* entries, WalEntry* entry);
 
@@ -67,8 +66,10 @@ struct WalGroupHeader {
 constexpr int64_t WalPadded(int64_t bytes) {
   return (bytes + kWalBlockBytes - 1) / kWalBlockBytes * kWalBlockBytes;
 }
-// Writes the header and the checksum into `group`, and pads it. Ignores header.bytes.
-void SealWalGroup(const WalGroupHeader& header, std::string* group);
+// Returns the bytes that precede `entries`, with the checksum of both.
+// REQUIRES: header.bytes counts both.
+std::array<char, kWalGroupHeaderBytes> SealWalGroup(const WalGroupHeader& header,
+                                                    std::span<const SharedBytes> entries);
 // Checks only that the length is possible.
 std::optional<WalGroupHeader> ParseWalGroupHeader(std::string_view bytes);
 // `group` is without its padding.

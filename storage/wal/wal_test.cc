@@ -49,17 +49,22 @@ class WalWorld final : public AppendListener {
   }
   void OnSegmentWritten(const SegmentWrite& write) override {
     const Offset segment = log->state().segments.active().base();
-    AppendWalEntry({writer->StreamFor("t-0", generation), "t-0", topic_id_, segment,
-                    segment == log->state().segments.begin()->first, write.position,
-                    log->flushed_end_offset()},
-                   write.pieces, &group_);
+    const WalEntry entry{writer->StreamFor("t-0", generation),
+                         "t-0",
+                         topic_id_,
+                         segment,
+                         segment == log->state().segments.begin()->first,
+                         write.position,
+                         log->flushed_end_offset()};
+    std::string bytes(WalEntryBytes(entry, static_cast<size_t>(write.bytes)), '\0');
+    StoreWalEntry(entry, write.pieces, bytes.data());
+    group_.push_back(SharedBytes::FromString(std::move(bytes)));
   }
   // Appends a record, and syncs its entry.
   absl::Status Append(const std::string& value, int32_t epoch = 1) {
     const auto appended = AppendAt(*log, BatchOf({value}), epoch);
     if (!appended.ok()) return appended.status();
-    std::string group = std::exchange(group_, {});
-    return writer->Write(generation, &group);
+    return writer->Write(generation, std::exchange(group_, {}));
   }
   absl::Status Checkpoint() {
     ++generation;
@@ -95,7 +100,7 @@ class WalWorld final : public AppendListener {
 
  private:
   const Uuid topic_id_ = Uuid::FromBytes("0123456789abcdef");
-  std::string group_;
+  std::vector<SharedBytes> group_;
 };
 
 // Runs operations until the disk dies. `acked` has the records that must survive.

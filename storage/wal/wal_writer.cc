@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/container/inlined_vector.h"
 #include "base/check.h"
 #include "base/fault_point.h"
 #include "base/status_macros.h"
@@ -16,6 +17,7 @@ namespace {
 // An idle file keeps this size, so that a small burst does not wait for the state file.
 constexpr int64_t kMinWalFileBytes = int64_t{256} << 10;
 constexpr int64_t kMaxWalFileStep = int64_t{64} << 20;
+constexpr std::array<char, kWalBlockBytes> kWalPadding = {};
 
 int64_t WalFileBytesFor(int64_t end) {
   int64_t bytes = kMinWalFileBytes;
@@ -28,7 +30,8 @@ int64_t WalFileBytesFor(int64_t end) {
 WalWriter::WalWriter(FileSystem* files, std::string directory, uint64_t nonce)
     : files_(files), directory_(std::move(directory)), nonce_(nonce) {}
 
-uint64_t WalWriter::StreamFor(const std::string& log, int64_t generation) {
+uint64_t WalWriter::StreamFor(const std::string& log, int64_t generation,
+                              std::shared_ptr<TailBuffer> tail) {
   const MutexLock lock(&mu_);
   QCHECK_GE(generation, oldest_);
   QCHECK_LE(generation, oldest_ + 1);
@@ -36,7 +39,14 @@ uint64_t WalWriter::StreamFor(const std::string& log, int64_t generation) {
   if (stream.id == 0) stream.id = ++last_stream_;
   QCHECK_LE(stream.generation, generation);
   stream.generation = generation;
+  stream.tail = std::move(tail);
   return stream.id;
+}
+
+std::shared_ptr<TailBuffer> WalWriter::TailOf(const std::string& log) const {
+  const MutexLock lock(&mu_);
+  const auto found = streams_.find(log);
+  return found == streams_.end() ? nullptr : found->second.tail;
 }
 
 bool WalWriter::HasEntries(const std::string& log) const {
@@ -72,19 +82,20 @@ absl::Status WalWriter::Create() {
   return absl::OkStatus();
 }
 
-absl::Status WalWriter::Write(int64_t generation, std::string* group) {
+absl::Status WalWriter::Write(int64_t generation, std::span<const SharedBytes> entries) {
   const MutexLock writing(&write_mu_);
   // A group that follows a lost one would be acknowledged behind a gap.
   Q_RETURN_IF_ERROR(failure_);
-  absl::Status written = WriteGroup(generation, group);
+  absl::Status written = WriteGroup(generation, entries);
   if (!absl::IsResourceExhausted(written)) failure_ = written;
   return written;
 }
 
-absl::Status WalWriter::WriteGroup(int64_t generation, std::string* group) {
+absl::Status WalWriter::WriteGroup(int64_t generation, std::span<const SharedBytes> entries) {
   if (is_removed_) return absl::ResourceExhaustedError("the write-ahead log is closed");
   if (data_[0] == nullptr) Q_RETURN_IF_ERROR(Create());
-  WalGroupHeader header{.nonce = nonce_, .generation = generation};
+  WalGroupHeader header{.nonce = nonce_, .generation = generation, .bytes = kWalGroupHeaderBytes};
+  for (const SharedBytes& piece : entries) header.bytes += static_cast<int64_t>(piece.size());
   {
     const MutexLock lock(&mu_);
     QCHECK_GE(generation, oldest_);
@@ -92,15 +103,18 @@ absl::Status WalWriter::WriteGroup(int64_t generation, std::string* group) {
     header.position = synced_bytes_[generation];
     if (generation > oldest_) header.previous_bytes = synced_bytes_[oldest_];
   }
-  SealWalGroup(header, group);
+  const std::array<char, kWalGroupHeaderBytes> sealed = SealWalGroup(header, entries);
+  const int64_t padded = WalPadded(header.bytes);
+  absl::InlinedVector<std::string_view, 8> pieces = {{sealed.data(), sealed.size()}};
+  for (const SharedBytes& piece : entries) pieces.push_back(piece.view());
+  pieces.emplace_back(kWalPadding.data(), static_cast<size_t>(padded - header.bytes));
   const auto index = static_cast<size_t>(generation % 2);
   File& file = *data_[index];
-  const std::string_view bytes = *group;
-  const int64_t size = WalFileBytesFor(header.position + std::ssize(bytes));
+  const int64_t size = WalFileBytesFor(header.position + padded);
   const bool grows = size > data_bytes_[index];
   if (grows) Q_RETURN_IF_ERROR(file.Truncate(size));
   FAILPOINT("wal.before_write");
-  Q_RETURN_IF_ERROR(file.WriteAt(header.position, {&bytes, 1}));
+  Q_RETURN_IF_ERROR(file.WriteAt(header.position, pieces));
   FAILPOINT("wal.before_sync");
   Q_RETURN_IF_ERROR(file.Sync());
   FAILPOINT("wal.after_sync");
@@ -110,7 +124,7 @@ absl::Status WalWriter::WriteGroup(int64_t generation, std::string* group) {
     if (!noted.ok() && !absl::IsResourceExhausted(noted)) return noted;
   }
   const MutexLock lock(&mu_);
-  synced_bytes_[generation] += std::ssize(bytes);
+  synced_bytes_[generation] += padded;
   return absl::OkStatus();
 }
 
@@ -140,6 +154,12 @@ absl::Status WalWriter::StoreState(int64_t oldest) {
 
 absl::Status WalWriter::Void(const std::string& log, bool needs_sync) {
   if (!HasEntries(log)) return absl::OkStatus();
+  if (const std::shared_ptr<TailBuffer> tail = TailOf(log)) {
+    // Followers may have the records of a group that was never written, and their leader may go on
+    // in the same epoch. Nor may a late sweep write into the next log of this name.
+    if (needs_sync && !MUTANT("tail-forgotten-by-void")) Q_RETURN_IF_ERROR(tail->WriteOut());
+    tail->Discard();
+  }
   if (needs_sync) {
     // A sync alone would miss the pages whose sync has failed before.
     const MutexLock writing(&write_mu_);

@@ -20,11 +20,13 @@
 #include <map>
 #include <memory>
 #include <set>
+#include <span>
 #include <string>
 
 #include "absl/status/status.h"
 #include "base/file_system.h"
 #include "base/mutex.h"
+#include "storage/tail_buffer.h"
 #include "storage/wal/wal_format.h"
 
 namespace quorate {
@@ -37,22 +39,23 @@ class WalWriter {
   WalWriter(FileSystem* files, std::string directory, uint64_t nonce);
 
   // The stream for entries of `log`, a directory name, in `generation`. A log keeps its stream
-  // until that is voided or released.
-  uint64_t StreamFor(const std::string& log, int64_t generation);
+  // until that is voided or released. The stream keeps the log's `tail`, which may be null.
+  uint64_t StreamFor(const std::string& log, int64_t generation,
+                     std::shared_ptr<TailBuffer> tail = nullptr);
   // Whether a replay may apply entries of `log`.
   bool HasEntries(const std::string& log) const;
   // Whether nobody has begun to void `stream`, and it is not released.
   bool IsCurrent(const std::string& log, uint64_t stream) const;
 
-  // Seals `group` and appends it to `generation`. REQUIRES: one call at a time; generations rise
+  // Appends a group of `entries` to `generation`. REQUIRES: one call at a time; generations rise
   // by one, and only after the one before the last is released. BLOCKS. DURABLE: when OK.
   // ERRORS: kResourceExhausted: the group does not count, and later ones may succeed; else the disk
   // has failed, and so do all later groups.
-  absl::Status Write(int64_t generation, std::string* group);
+  absl::Status Write(int64_t generation, std::span<const SharedBytes> entries);
 
   // No replay applies the present entries of `log`. Unless the caller has flushed the log or gives
-  // it up (`needs_sync` false), they are replayed first, which reads the whole WAL and delays
-  // its groups; the log must then be closed. No effect without entries.
+  // it up (`needs_sync` false), its tail is written out and they are replayed first, which reads
+  // the whole WAL and delays its groups; the log must then be closed. No effect without entries.
   // BLOCKS. DURABLE: when OK. ERRORS: as FileSystem; the entries may then still count.
   absl::Status Void(const std::string& log, bool needs_sync);
   // The same for all entries of `generation`, whose file may then be reused.
@@ -67,13 +70,17 @@ class WalWriter {
   struct Stream {
     uint64_t id = 0;
     int64_t generation = 0;  // the latest that has one
+    std::shared_ptr<TailBuffer> tail;
   };
+
+  // Null if the log has no stream, or no tail.
+  std::shared_ptr<TailBuffer> TailOf(const std::string& log) const;
 
   int64_t oldest() const {
     const MutexLock lock(&mu_);
     return oldest_;
   }
-  absl::Status WriteGroup(int64_t generation, std::string* group)
+  absl::Status WriteGroup(int64_t generation, std::span<const SharedBytes> entries)
       ABSL_EXCLUSIVE_LOCKS_REQUIRED(write_mu_);
   absl::Status Create() ABSL_EXCLUSIVE_LOCKS_REQUIRED(write_mu_);
   // Notes the size of a data file. REQUIRES: the file is durably at least that large.

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/container/inlined_vector.h"
 #include "base/check.h"
 #include "base/event_loop.h"
 #include "base/fault_point.h"
@@ -39,7 +40,7 @@ void AckWaiters::WaitForFlush(Offset needed, AppendOutcome outcome, AppendDone d
 
 void AckWaiters::OnHighWatermark(Offset high_watermark, bool enough) {
   loop_->AssertOnLoop();
-  std::vector<Waiter> ready;
+  absl::InlinedVector<Waiter, 2> ready;
   while (!by_high_watermark_.empty() && by_high_watermark_.begin()->first <= high_watermark) {
     ready.push_back(std::move(by_high_watermark_.begin()->second));
     by_high_watermark_.erase(by_high_watermark_.begin());

@@ -16,7 +16,7 @@ constexpr int kMaxBatchesOnPool = 4;
 
 }  // namespace
 
-void AppendQueue::Add(AppendRequest request, AppendDone done, std::shared_ptr<void> ticket) {
+void AppendQueue::Add(AppendRequest request, AppendDone done, WriteQueue::Ticket ticket) {
   loop_->AssertOnLoop();
   const MonoTime deadline = loop_->Now() + request.timeout;
   entries_.emplace_back(std::move(request), std::move(done), deadline).ticket = std::move(ticket);

@@ -17,6 +17,7 @@
 #include "base/clock.h"
 #include "base/guard.h"
 #include "broker/replica/leader/batch_intake.h"
+#include "broker/replica/log_dirs/write_queue.h"
 #include "broker/replica/replica_requests.h"
 
 namespace quorate {
@@ -37,7 +38,7 @@ class AppendQueue {
     std::optional<Intake> intake = std::nullopt;
     // Set from the moment on at which the pool begins to read the batch.
     std::shared_ptr<std::optional<Intake>> reading = nullptr;
-    std::shared_ptr<void> ticket = nullptr;  // WriteQueue::Hold
+    WriteQueue::Ticket ticket = nullptr;
   };
 
   // Where batches are read that the loop does not read itself.
@@ -52,7 +53,7 @@ class AppendQueue {
   AppendQueue(EventLoop* loop, const Validation& validation, std::function<void()> on_ready)
       : loop_(loop), validation_(validation), on_ready_(std::move(on_ready)) {}
 
-  void Add(AppendRequest request, AppendDone done, std::shared_ptr<void> ticket = nullptr);
+  void Add(AppendRequest request, AppendDone done, WriteQueue::Ticket ticket = nullptr);
   bool empty() const { return entries_.empty(); }
 
   // Removes and returns the next appends, up to the first one whose batch is still being read.

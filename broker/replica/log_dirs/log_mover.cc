@@ -16,6 +16,7 @@ struct LogMover::Moving {
   // On the old directory's pool. BLOCKS.
   absl::Status Close() {
     const absl::Status result = log->Close(/*clean=*/true);
+    lacks_records = log->state().has_tail() && !MUTANT("tail-left-by-move");
     log.reset();
     return result;
   }
@@ -49,7 +50,8 @@ struct LogMover::Moving {
   std::function<absl::Status()> note;  // of the new directory
   absl::Status closed = {};
   Offset log_start{0};
-  bool is_renamed = false;  // by the pool
+  bool lacks_records = false;  // its files do, after Close
+  bool is_renamed = false;     // by the pool
   absl::Status status = {};
 };
 
@@ -69,7 +71,8 @@ void LogMover::Move(const LogName& name, std::unique_ptr<Log> log, LastStep step
         [this, move, to](const absl::Status& closed) {
           move->closed = closed;
           // Without space for its indexes the log is recovered where it is opened.
-          if (!closed.ok() && !absl::IsResourceExhausted(closed)) return OnMoved(move, {closed});
+          if (!closed.ok() && (!absl::IsResourceExhausted(closed) || move->lacks_records))
+            return OnMoved(move, {closed});
           Prepare(move, to);
         });
   });

@@ -51,7 +51,7 @@ void WriteQueue::RunTurn() {
 WriteQueue::Ticket WriteQueue::TicketFor(int64_t Bytes::*counter, int64_t bytes) {
   QCHECK_GE(bytes, 0);
   (*bytes_).*counter += bytes;
-  return {bytes_.get(), [all = bytes_, counter, bytes](void*) { (*all).*counter -= bytes; }};
+  return {&((*bytes_).*counter), Uncount{bytes_, bytes}};
 }
 
 bool WriteQueue::MustReject() const {

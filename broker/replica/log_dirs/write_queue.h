@@ -68,8 +68,14 @@ class WriteQueue {
 
   // --- Request memory ---
 
+  // Ends a ticket.
+  struct Uncount {
+    std::shared_ptr<void> owner;  // of the counter
+    int64_t bytes;
+    void operator()(int64_t* counter) const { *counter -= bytes; }
+  };
   // Counts bytes for as long as it lives. Empty without a limit.
-  using Ticket = std::shared_ptr<void>;
+  using Ticket = std::unique_ptr<int64_t, Uncount>;
   // For records that wait to be written. They may exceed the limit until the disk stalls.
   Ticket Hold(int64_t bytes) { return is_limited() ? TicketFor(&Bytes::held, bytes) : nullptr; }
   // The policy for a full queue: records that are not being written yet are rejected.

@@ -60,7 +60,7 @@ class CompactorTest : public ::testing::Test {
     const Log& log = LogOf(broker, id);
     const std::string bytes =
         *log.Read(log.log_start_offset(), log.end_offset(), 1 << 20, true)->ToBytes();
-    const std::vector<RecordBatchView> batches = *ValidateBatches(bytes, {}, {true});
+    const BatchViews batches = *ValidateBatches(bytes, {}, {true});
     for (const RecordBatchView& batch : batches) {
       auto records = *RecordIterator::Open(batch);
       while (const auto record = *records.Next()) {

@@ -217,7 +217,9 @@ void LogHandle::MaybeGiveAway() {
 // --- Flushes ---
 
 bool LogHandle::MustFlush(Offset end) const {
-  return config_.flush_before_ack || end - durable_end() >= config_.flush_messages;
+  // After a change to `os`, deferred records are not yet where that level promises them.
+  return config_.flush_before_ack || end - durable_end() >= config_.flush_messages ||
+         wal_.HasOnlyInMemory(log()->state());
 }
 
 Offset LogHandle::held_end() const {
@@ -298,6 +300,11 @@ bool LogHandle::MustAwaitWal() const {
 void LogHandle::OnSegmentWritten(const SegmentWrite& write) {
   if (log() == nullptr) return;  // only with the mutant truncate-during-write
   wal_.OnAppended(log()->state(), write, MayUseWal() ? &directory_->wal() : nullptr);
+}
+
+std::optional<SharedBytes> LogHandle::MaybeDefer(const SegmentWrite& write) {
+  if (log() == nullptr || !MayUseWal()) return std::nullopt;
+  return wal_.MaybeDefer(log()->state(), write, directory_->wal());
 }
 
 void LogHandle::OnLogged(Offset end, bool is_synced) {

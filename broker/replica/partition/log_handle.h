@@ -196,6 +196,7 @@ class LogHandle final : private AppendListener, private WalClient {
 
   // AppendListener, WalClient
   void OnSegmentWritten(const SegmentWrite& write) override;
+  std::optional<SharedBytes> MaybeDefer(const SegmentWrite& write) override;
   void OnLogged(Offset end, bool is_synced) override;
   bool IsFlushedTo(Offset end) const override;
   void FlushThen(Task done) override;

@@ -89,6 +89,8 @@ LeaderAppend PieceOf(const AppendQueue::Entry& append, const IntakeRules& rules)
   piece.coordinator_asked_at = append.request.coordinator_asked_at;
   piece.ends_older_epochs_only = append.request.ends_older_epochs_only;
   piece.counts_from_zero = append.request.counts_from_zero;
+  // As in Kafka, a record with acks=1 survives the end of the process.
+  piece.may_be_deferred = append.request.acks == -1 || MUTANT("tail-takes-acks-one");
   if (append.intake.has_value()) {
     piece.has_valid_crc = append.intake->has_valid_crc;
     piece.stamp_log_append_time = rules.log_append_time;
@@ -301,7 +303,7 @@ void PartitionAppends::RejectQueued(const absl::Status& why) {
 }
 
 void PartitionAppends::OnWritten(LeaderWrite& write,
-                                 const std::vector<absl::StatusOr<AppendResult>>& results) {
+                                 std::span<const absl::StatusOr<AppendResult>> results) {
   write_.reset();
   write.staged.reset();
   std::vector<AppendQueue::Entry> appends = std::exchange(write.appends, {});

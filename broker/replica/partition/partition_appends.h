@@ -11,6 +11,7 @@
 #pragma once
 
 #include <memory>
+#include <span>
 #include <vector>
 
 #include "broker/replica/leader/append_queue.h"
@@ -54,7 +55,7 @@ class PartitionAppends {
   void NoteRejected(const AppendQueue::Entry& append, const absl::Status& why);
   void Reject(AppendQueue::Entry& append, absl::Status why);
   void StartWrite(const std::shared_ptr<LeaderWrite>& write, const AgeNow& now);
-  void OnWritten(LeaderWrite& write, const std::vector<absl::StatusOr<AppendResult>>& results);
+  void OnWritten(LeaderWrite& write, std::span<const absl::StatusOr<AppendResult>> results);
   void OnAppended(AppendQueue::Entry&& append, const absl::StatusOr<AppendResult>& result);
 
   PartitionEnv* const env_;

@@ -233,7 +233,6 @@ void ReplicaCluster::Boot(Broker* broker) {
         &broker->writers.try_emplace(path, &loop_.clock(), thread, wal).first->second;
   }
   options.request_memory_bytes = broker->request_memory_bytes;
-  options.preallocate_bytes = 0;
   options.scrub_interval = scrub_interval_;
   broker->replicas = std::make_unique<ReplicaManager>(env, options);
   const auto previous = broker->replicas->Start();

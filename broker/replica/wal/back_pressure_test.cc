@@ -65,13 +65,14 @@ class WalBackPressureTest : public ::testing::Test, private FaultDecider {
 
   ReplicaCluster cluster_;
   std::vector<TopicPartition> ids_;
+  bool fills_soon_ = true;
   int segment_syncs_ = 0;
   std::string failing_path_;
   absl::Status failure_;
 
  private:
   bool Fires(const FaultPoint& point, double) override {
-    return point.name == "wal.fills_soon" || point.name == "wal.always";
+    return (fills_soon_ && point.name == "wal.fills_soon") || point.name == "wal.always";
   }
   void Reached(const FaultPoint&) override {}
 
@@ -82,7 +83,7 @@ class WalBackPressureTest : public ::testing::Test, private FaultDecider {
 TEST_F(WalBackPressureTest, ProducersWaitForTheCheckpointAndNoLogSyncsItself) {
   Start({1});
   Overfill();
-  EXPECT_EQ(Unacknowledged(), 2 * kLogs);
+  EXPECT_EQ(Unacknowledged(), 3 * kLogs - 7) << "seven appends fill the generation";
   EXPECT_EQ(segment_syncs_, 0);
   const PartitionPositions last = cluster_.Positions(1, ids_.back());
   EXPECT_EQ(last.end_offset, last.high_watermark) << "they wait before the log's queue";
@@ -106,7 +107,7 @@ TEST_F(WalBackPressureTest, ACheckpointThatIsBehindRunsMoreFlushesAtOnce) {
   Overfill();
   ASSERT_LT(checkpoints().held.size(), size_t{kLogs});
   cluster_.Run(WriteAheadLog::kIdleAfter);
-  EXPECT_EQ(checkpoints().held.size(), size_t{kLogs});
+  EXPECT_EQ(checkpoints().held.size(), size_t{kLogs} + 1) << "with one sweep of the tails";
 }
 
 TEST_F(WalBackPressureTest, NobodyWaitsForAWalThatLacksSpaceForItsRelease) {
@@ -136,7 +137,7 @@ TEST_F(WalBackPressureTest, TopicsThatDoNotUseItGoOn) {
 TEST_F(WalBackPressureTest, ASlowSyncBoundsTheGroupsInMemory) {
   Start({1});
   checkpoints().Release();
-  SetFaultDecider(nullptr);
+  fills_soon_ = false;
   cluster_.Run(4 * WriteAheadLog::kIdleAfter);
   ProduceToAll(1);
   cluster_.Run(4 * WriteAheadLog::kIdleAfter);

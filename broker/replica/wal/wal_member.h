@@ -7,11 +7,13 @@
 
 #include <array>
 #include <cstdint>
+#include <memory>
 #include <string>
 
 #include "base/ids.h"
 #include "base/task.h"
 #include "base/uuid.h"
+#include "storage/tail_buffer.h"
 
 namespace quorate {
 
@@ -42,10 +44,12 @@ struct WalMember {
   WalClient* client = nullptr;  // null once it has left
   std::string log;              // the name of its directory
   Uuid topic_id;
+  std::shared_ptr<TailBuffer> tail;
   uint64_t stream = 0;
   std::array<Span, 2> spans = {};
   int64_t group = -1;   // the number of the latest one with an entry
   size_t in_group = 0;  // its index among the members of that group
+  int64_t sweep = -1;   // the number of the latest one that its tail has waited for
 };
 
 }  // namespace quorate

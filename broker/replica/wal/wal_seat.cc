@@ -20,20 +20,43 @@ void WalSeat::Take(const LogState& log, const WriteAheadLog& wal) {
 
 void WalSeat::Leave() {
   if (member_ != nullptr) std::exchange(member_, nullptr)->client = nullptr;
-  synced_ = durable_ = Offset(0);
+  synced_ = durable_ = deferred_to_ = Offset(0);
 }
 
-void WalSeat::OnAppended(const LogState& log, const SegmentWrite& write, WriteAheadLog* wal) {
+std::optional<SharedBytes> WalSeat::MaybeAdd(LogState& log, const SegmentWrite& write,
+                                             WriteAheadLog& wal) {
   QCHECK_LE(synced_, write.first);
+  // The earlier records are taken to be as large as these.
+  const int64_t records = std::min<int64_t>(write.next - DurableEnd(log), INT32_MAX);
+  const int64_t not_durable = write.bytes * records / (write.next - write.first);
   // The marks that allow a compaction's gaps are durable only by a flush.
-  if (wal != nullptr && !log.marks.needs_flush() && wal->Wants(client_, write.bytes)) {
-    if (member_ == nullptr) {
-      member_ = std::make_shared<WalMember>(
-          WalMember{.client = client_, .log = name_.DirectoryName(), .topic_id = name_.topic_id});
-    }
-    if (wal->Add(member_, log, write)) return;
+  if (log.marks.needs_flush() || !wal.Wants(client_, std::max(not_durable, write.bytes)))
+    return std::nullopt;
+  if (member_ == nullptr) {
+    if (log.tail == nullptr) log.tail = std::make_shared<TailBuffer>();
+    member_ = std::make_shared<WalMember>(WalMember{.client = client_,
+                                                    .log = name_.DirectoryName(),
+                                                    .topic_id = name_.topic_id,
+                                                    .tail = log.tail});
   }
-  flush_to_ = write.next;
+  return wal.Add(member_, log, write);
+}
+
+void WalSeat::OnAppended(LogState& log, const SegmentWrite& write, WriteAheadLog* wal) {
+  if (std::exchange(was_declined_, false) || wal == nullptr || !MaybeAdd(log, write, *wal))
+    flush_to_ = write.next;
+}
+
+std::optional<SharedBytes> WalSeat::MaybeDefer(LogState& log, const SegmentWrite& write,
+                                               WriteAheadLog& wal) {
+  was_declined_ = false;
+  if (!wal.tails().HasRoom()) return std::nullopt;
+  std::optional<SharedBytes> copy = MaybeAdd(log, write, wal);
+  was_declined_ = !copy.has_value();
+  if (was_declined_) return std::nullopt;
+  wal.tails().OnDeferred(*member_);
+  deferred_to_ = write.next;
+  return copy;
 }
 
 void WalSeat::OnLogged(const LogState& log, Offset end, bool is_synced) {

@@ -12,6 +12,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <optional>
 
 #include "base/ids.h"
 #include "broker/replica/log_dirs/log_name.h"
@@ -37,7 +38,10 @@ class WalSeat {
   void Leave();
 
   // Adds `write` to `wal` if that is worthwhile and possible. Null: the append needs a flush.
-  void OnAppended(const LogState& log, const SegmentWrite& write, WriteAheadLog* wal);
+  void OnAppended(LogState& log, const SegmentWrite& write, WriteAheadLog* wal);
+  // As AppendListener::MaybeDefer.
+  std::optional<SharedBytes> MaybeDefer(LogState& log, const SegmentWrite& write,
+                                        WriteAheadLog& wal);
   // As WalClient::OnLogged.
   void OnLogged(const LogState& log, Offset end, bool is_synced);
   void OnFlushed(const LogState& log) { Advance(log); }
@@ -46,11 +50,14 @@ class WalSeat {
   Offset DurableEnd(const LogState& log) const { return std::max(log.bounds.flushed, durable_); }
   // Whether some records become durable only by a flush.
   bool NeedsFlush(const LogState& log) const { return log.bounds.flushed < flush_to_; }
+  // Whether some records would not even survive the end of the process.
+  bool HasOnlyInMemory(const LogState& log) const { return DurableEnd(log) < deferred_to_; }
   // The first offset that a replay may write; the largest offset if there is none.
   Offset FirstLogged(const WriteAheadLog& wal) const;
   bool has_used_wal() const { return member_ != nullptr; }
 
  private:
+  std::optional<SharedBytes> MaybeAdd(LogState& log, const SegmentWrite& write, WriteAheadLog& wal);
   void Advance(const LogState& log);
 
   const LogName& name_;
@@ -60,6 +67,8 @@ class WalSeat {
   Offset flush_to_{0};                 // the end of the last append that is not in the WAL
   Offset synced_{0};                   // the end of the last synced entry
   Offset durable_{0};                  // as synced_, but without a gap before it
+  Offset deferred_to_{0};              // the end of the last deferred append
+  bool was_declined_ = false;          // the write that is under way, by MaybeDefer
   uint64_t truncations_ = 0;           // of the log at the last Take
 };
 

@@ -16,7 +16,6 @@ namespace {
 // A checkpoint costs a sync for each log, so a generation grows with their number.
 constexpr int64_t kGenerationBytesPerLog = 512 << 10;
 constexpr int64_t kMinGenerationBytes = 16 << 20;
-constexpr size_t kMaxSpareBuffers = 2;
 // Lets a simulation fill the WAL.
 constexpr int64_t kTinyGenerationBytes = 64 << 10;
 
@@ -33,8 +32,8 @@ bool WriteAheadLog::Wants(const WalClient* client, int64_t bytes) {
   return (uses_wal || BUGGIFY("wal.always", 1.0)) && !BUGGIFY("wal.declines", 0.1);
 }
 
-bool WriteAheadLog::Add(const std::shared_ptr<WalMember>& member, const LogState& log,
-                        const SegmentWrite& write) {
+std::optional<SharedBytes> WriteAheadLog::Add(const std::shared_ptr<WalMember>& member,
+                                              const LogState& log, const SegmentWrite& write) {
   loop_->AssertOnLoop();
   QCHECK_LT(write.first, write.next);
   const Offset segment = log.segments.active().base();
@@ -45,23 +44,26 @@ bool WriteAheadLog::Add(const std::shared_ptr<WalMember>& member, const LogState
                  .position = write.position};
   // An empty log counts as flushed without having any files.
   if (log.bounds.flushed > log.bounds.start) entry.flushed = log.bounds.flushed;
-  const int64_t alone = WalPadded(static_cast<int64_t>(
-      kWalGroupHeaderBytes + WalEntryBytes(entry, static_cast<size_t>(write.bytes))));
-  if (lacks_space_ || directory_->has_failed() || alone > kWalMaxGroupBytes ||
+  const auto batch_bytes = static_cast<size_t>(write.bytes);
+  const size_t entry_bytes = WalEntryBytes(entry, batch_bytes);
+  const int64_t alone = WalPadded(static_cast<int64_t>(kWalGroupHeaderBytes + entry_bytes));
+  if (lacks_space_ || directory_->has_failed() || entry_bytes > WalArena::kBlockBytes ||
       current_.bytes + alone > kMaxGenerationBytes) {
-    return false;
+    return std::nullopt;
   }
   WalMember::Span& span = member->SpanIn(current_.number);
   if (span.generation != current_.number) {
     span = {current_.number, write.first, write.next};
-    member->stream = writer_->StreamFor(member->log, current_.number);
+    member->stream = writer_->StreamFor(member->log, current_.number, member->tail);
     if (current_.members.empty()) current_.began = loop_->Now();
     current_.members.push_back(member);
     ArmTick();
   }
   span.next = write.next;
   entry.stream = member->stream;
-  while (groups_.empty() || !TryAppend(*groups_.back(), entry, write)) BeginGroup();
+  const WalArena::Space space = tails_.Take(entry_bytes);
+  StoreWalEntry(entry, write.pieces, space.data);
+  while (groups_.empty() || !TryAppend(*groups_.back(), space)) BeginGroup();
   Group& group = *groups_.back();
   if (std::exchange(member->group, group.number) != group.number) {
     member->in_group = group.ends.size();
@@ -69,25 +71,29 @@ bool WriteAheadLog::Add(const std::shared_ptr<WalMember>& member, const LogState
   }
   group.ends[member->in_group].second = write.next;
   was_used_ = true;
-  return true;
+  return space.bytes.Slice(entry_bytes - batch_bytes, batch_bytes);
 }
 
-std::string WriteAheadLog::Group::Take() {
+std::vector<SharedBytes> WriteAheadLog::Group::Take() {
   const MutexLock lock(&mu);
   QCHECK(!std::exchange(is_taken, true));
-  return std::move(bytes);
+  return std::move(entries);
 }
 
-bool WriteAheadLog::TryAppend(Group& group, const WalEntry& entry, const SegmentWrite& write) {
+bool WriteAheadLog::TryAppend(Group& group, const WalArena::Space& entry) {
   const MutexLock lock(&group.mu);
   if (group.is_taken || group.generation != current_.number) return false;
-  const int64_t padded =
-      WalPadded(static_cast<int64_t>(std::max(group.bytes.size(), kWalGroupHeaderBytes) +
-                                     WalEntryBytes(entry, static_cast<size_t>(write.bytes))));
+  const int64_t bytes = group.bytes + static_cast<int64_t>(entry.bytes.size());
+  const int64_t padded = WalPadded(bytes);
   if (padded > kWalMaxGroupBytes) return false;
-  // A buffer that doubles would exceed the bound on memory.
-  if (padded > kWalMaxGroupBytes / 2) group.bytes.reserve(kWalMaxGroupBytes);
-  AppendWalEntry(entry, write.pieces, &group.bytes);
+  group.bytes = bytes;
+  if (group.entries.empty() || !entry.is_adjacent) {
+    group.entries.push_back(entry.bytes);
+  } else {
+    SharedBytes& run = group.entries.back();
+    QCHECK(run.data() + run.size() == entry.data);
+    run = run.Wrap({run.data(), run.size() + entry.bytes.size()});
+  }
   const int64_t growth = padded - std::exchange(group.padded_bytes, padded);
   unsynced_bytes_ += growth;
   current_.bytes += growth;
@@ -99,11 +105,6 @@ void WriteAheadLog::BeginGroup() {
   const auto group = groups_.emplace_back(std::make_shared<Group>());
   group->number = ++last_group_;
   group->generation = current_.number;
-  if (!spare_.empty()) {
-    const MutexLock lock(&group->mu);
-    group->bytes = std::move(spare_.back());
-    spare_.pop_back();
-  }
   // The other appends of this turn join it, and so do later ones while the thread is busy.
   loop_->Post(guard_.Wrap([this, group = group] { Submit(group); }));
 }
@@ -112,16 +113,9 @@ void WriteAheadLog::Submit(const std::shared_ptr<Group>& group) {
   if (directory_->has_failed()) return RemoveGroup(group);  // Its replicas go offline.
   directory_->Submit(
       DiskJob::kWalGroup,
-      [writer = writer_, group] {
-        std::string bytes = group->Take();
-        absl::Status status = writer->Write(group->generation, &bytes);
-        bytes.clear();
-        return std::pair(std::move(bytes), std::move(status));
-      },
-      [this, group](absl::StatusOr<std::pair<std::string, absl::Status>> written) {
-        if (spare_.size() < kMaxSpareBuffers) spare_.push_back(std::move(written->first));
-        OnWritten(group, written->second);
-      });
+      [writer = writer_, group] { return writer->Write(group->generation, group->Take()); },
+      [this, group](const absl::Status& written) { OnWritten(group, written); });
+  tails_.MaybeSweep(/*is_due=*/false);
   MaybeBeginCheckpoint(/*is_due=*/loop_->Now() - current_.began > kMaxGenerationAge ||
                        BUGGIFY("wal.checkpoint_soon", 0.1));
 }
@@ -240,11 +234,12 @@ void WriteAheadLog::OnTick() {
   MaybeResumeAppends();
   // A directory that returns has voided its entries, and the next append starts the ticks again.
   if (!MayUseDirectory()) return;
+  tails_.MaybeSweep(/*is_due=*/true);
   if (checkpoint_ != nullptr) checkpoint_->Continue();
   MaybeBeginCheckpoint(is_idle);
   if (checkpoint_ != nullptr || !current_.members.empty()) return ArmTick();
   lacks_space_ = false;  // The files are empty again.
-  spare_.clear();
+  tails_.Shrink();
 }
 
 }  // namespace quorate

@@ -7,6 +7,8 @@
 //   Add, Add --> [ write, fdatasync ] --> WalClient::OnLogged
 //   a generation is large, old or idle --> the next one begins --> WalCheckpoint --> Release
 //
+// The batches of an entry may stand in for the write to their segment (WalTails).
+//
 // While the WAL is full, appends wait before they enter their logs' queues, where they would block
 // the checkpoint. If it cannot make room, as without space, Add declines, and logs sync their own
 // segments.
@@ -18,7 +20,7 @@
 #include <cstdint>
 #include <deque>
 #include <memory>
-#include <string>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -31,6 +33,7 @@
 #include "broker/replica/wal/wal_checkpoint.h"
 #include "broker/replica/wal/wal_member.h"
 #include "broker/replica/wal/wal_policy.h"
+#include "broker/replica/wal/wal_tails.h"
 #include "storage/log/log_state.h"
 #include "storage/wal/wal_writer.h"
 
@@ -56,12 +59,14 @@ class WriteAheadLog {
   // For the pool, which voids entries before it truncates, renames or reopens a log.
   const std::shared_ptr<WalWriter>& writer() const { return writer_; }
 
-  // Whether an append of `bytes` to the log that `client` owns should be added.
+  // Whether an append should be added, after which the log of `client` has `bytes` that are not
+  // durable.
   bool Wants(const WalClient* client, int64_t bytes);
   // Adds the latest write to the active segment of `log`; OnLogged follows, unless the directory
-  // fails. Returns false if there is no room.
-  bool Add(const std::shared_ptr<WalMember>& member, const LogState& log,
-           const SegmentWrite& write);
+  // fails. Returns the entry's copy of the batches; nullopt if there is no room.
+  std::optional<SharedBytes> Add(const std::shared_ptr<WalMember>& member, const LogState& log,
+                                 const SegmentWrite& write);
+  WalTails& tails() { return tails_; }
   // The first offset of `member` that a replay may write; the largest offset if there is none.
   Offset FirstLogged(WalMember& member) const;
 
@@ -76,15 +81,16 @@ class WriteAheadLog {
   // Entries that are written together. Only `mu` and what it guards are shared with the thread.
   struct Group {
     // Returns its entries. It gets no further ones.
-    std::string Take();
+    std::vector<SharedBytes> Take();
 
     int64_t number = 0;
     int64_t generation = 0;
+    int64_t bytes = kWalGroupHeaderBytes;
     int64_t padded_bytes = 0;
     std::vector<std::pair<std::shared_ptr<WalMember>, Offset>> ends;
     Mutex mu;
     bool is_taken ABSL_GUARDED_BY(mu) = false;
-    std::string bytes ABSL_GUARDED_BY(mu);
+    std::vector<SharedBytes> entries ABSL_GUARDED_BY(mu);  // in runs
   };
   // The generation that gets new entries.
   struct Generation {
@@ -96,7 +102,7 @@ class WriteAheadLog {
   };
 
   // False if the group is taken, full, or of the generation before.
-  bool TryAppend(Group& group, const WalEntry& entry, const SegmentWrite& write);
+  bool TryAppend(Group& group, const WalArena::Space& entry);
   void BeginGroup();
   void Submit(const std::shared_ptr<Group>& group);
   void OnWritten(const std::shared_ptr<Group>& group, const absl::Status& status);
@@ -116,7 +122,7 @@ class WriteAheadLog {
   WalPolicy policy_;
   Generation current_;
   std::deque<std::shared_ptr<Group>> groups_;  // not written yet, oldest first
-  std::vector<std::string> spare_;             // the buffers of the last groups
+  WalTails tails_{directory_};
   int64_t last_group_ = 0;
   int64_t unsynced_bytes_ = 0;
   std::vector<Task> awaiting_room_;

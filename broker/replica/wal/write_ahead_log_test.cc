@@ -20,6 +20,7 @@ namespace quorate::testing {
 namespace {
 
 using ::testing::ElementsAre;
+using ::testing::HasSubstr;
 
 class WriteAheadLogTest : public ::testing::Test {
  protected:
@@ -74,15 +75,27 @@ class WriteAheadLogTest : public ::testing::Test {
   absl::Status failure_;
 };
 
-TEST(WalPolicyTest, OnlySmallAppendsToManyLogsUseTheWal) {
-  WalPolicy policy;
+TEST(WalPolicyTest, SmallAppendsUseTheWalUnlessTheyAreRare) {
   const std::vector<int> logs(WalPolicy::kFewLogs + 1);
+  MonoTime now = MonoTime() + std::chrono::hours(1);
+  WalPolicy policy;
+  for (const int& log : logs) EXPECT_EQ(policy.UsesWal(&log, 1000, now), &log == &logs.back());
+  EXPECT_FALSE(policy.UsesWal(logs.data(), WalPolicy::kMaxBytes + 1, now));
+  now = now + WalPolicy::kLinger;
+  for (int i = 0; i < 50; ++i)
+    EXPECT_FALSE(policy.UsesWal(logs.data(), 1000, now = now + WalPolicy::kWindow / 10));
+  for (int i = 0; i < 20; ++i) policy.UsesWal(logs.data(), 1000, now);
+  EXPECT_TRUE(policy.UsesWal(logs.data(), 1000, now));
+}
+
+TEST(WalPolicyTest, AFewStreamingLogsAreWrittenOnceWhateverSmallAppendsDo) {
+  const std::vector<int> logs(50);
   const MonoTime now = MonoTime() + std::chrono::hours(1);
-  for (size_t i = 0; i < 100; ++i)
-    EXPECT_FALSE(policy.UsesWal(&logs[i % WalPolicy::kFewLogs], 1000, now));
-  EXPECT_TRUE(policy.UsesWal(&logs.back(), 1000, now));
-  EXPECT_FALSE(policy.UsesWal(&logs.back(), WalPolicy::kMaxAppendBytes + 1, now));
-  EXPECT_FALSE(policy.UsesWal(&logs.front(), 1000, now + WalPolicy::kLinger));
+  WalPolicy policy;
+  for (const int& log : logs) policy.UsesWal(&log, 100, now);
+  for (size_t i = 0; i < 100; ++i) EXPECT_FALSE(policy.UsesWal(&logs[i % 6], 200'000, now));
+  for (const int& log : logs) policy.UsesWal(&log, 200'000, now);
+  EXPECT_TRUE(policy.UsesWal(logs.data(), 200'000, now));
 }
 
 TEST_F(WriteAheadLogTest, OneSyncMakesManyPartitionsSurviveAPowerLoss) {
@@ -96,6 +109,56 @@ TEST_F(WriteAheadLogTest, OneSyncMakesManyPartitionsSurviveAPowerLoss) {
   LosePower();
   for (const TopicPartition& id : ids_) EXPECT_THAT(cluster_.Values(1, id), ElementsAre("a", "b"));
   EXPECT_FALSE(files().Exists("/data/wal.0"));
+}
+
+TEST_F(WriteAheadLogTest, SegmentsAreWrittenLaterAndAKilledProcessLosesNothing) {
+  Start();
+  const auto stored = [this] { return files().ReadFile("/data/t11-0/00000000000000000000.log"); };
+  ASSERT_EQ(ProduceToAll("first"), kTopics);
+  ASSERT_EQ(ProduceToAll("second"), kTopics);
+  EXPECT_THAT(*stored(), ::testing::Not(HasSubstr("second")));
+  EXPECT_THAT(cluster_.Values(1, ids_.back()), ElementsAre("first", "second"));
+  cluster_.Run(WriteAheadLog::kIdleAfter);
+  EXPECT_THAT(*stored(), HasSubstr("second"));
+  ASSERT_EQ(ProduceToAll("third"), kTopics);
+  cluster_.Crash(1);
+  EXPECT_THAT(*stored(), ::testing::Not(HasSubstr("third")));
+  cluster_.Restart(1);
+  cluster_.Run();
+  EXPECT_THAT(cluster_.Values(1, ids_.back()), ElementsAre("first", "second", "third"));
+}
+
+TEST_F(WriteAheadLogTest, AnAppendWithAcksOneTakesTheTailIntoTheSegment) {
+  Start();
+  ASSERT_EQ(ProduceToAll("first"), kTopics);
+  ASSERT_EQ(ProduceToAll("second"), kTopics);
+  cluster_.Produce(1, ids_.back(), "third", /*acks=*/1);
+  cluster_.Run();
+  EXPECT_THAT(*files().ReadFile("/data/t11-0/00000000000000000000.log"),
+              ::testing::AllOf(HasSubstr("second"), HasSubstr("third")));
+}
+
+TEST_F(WriteAheadLogTest, AFailedWriteOfATailFailsTheDirectoryAndReleasesNothing) {
+  Start();
+  ASSERT_EQ(ProduceToAll("a"), kTopics);
+  ASSERT_EQ(ProduceToAll("b"), kTopics);
+  Fail(Op::kWrite, "t11-0/00000000000000000000.log", absl::DataLossError("I/O error"));
+  cluster_.Run(std::chrono::seconds(5));
+  EXPECT_THAT(cluster_.broker(1).failed_directories, ElementsAre("/data"));
+  Fail(Op::kWrite, "", absl::OkStatus());
+  LosePower();
+  EXPECT_THAT(cluster_.Values(1, ids_.back()), ElementsAre("a", "b"));
+}
+
+TEST_F(WriteAheadLogTest, AppendsWriteThroughWhileTheArenaIsAtItsLimit) {
+  Start();
+  WalTails& tails = cluster_.partition(1, ids_[0])->handle().directory()->wal().tails();
+  std::vector<SharedBytes> held;
+  while (tails.HasRoom()) held.push_back(tails.Take(WalArena::kBlockBytes).bytes);
+  EXPECT_EQ(std::ssize(held) << 20, WalTails::kMaxHeldBytes);
+  ASSERT_EQ(ProduceToAll("first"), kTopics);
+  ASSERT_EQ(ProduceToAll("second"), kTopics);
+  EXPECT_THAT(*files().ReadFile("/data/t11-0/00000000000000000000.log"), HasSubstr("second"));
 }
 
 TEST_F(WriteAheadLogTest, ThereIsNoneBeforeTheUpgradeIsFinalized) {
@@ -157,7 +220,7 @@ TEST_F(WriteAheadLogTest, AnEntryAfterALargeAppendWaitsForThatAppendsFlush) {
   Start();
   ASSERT_EQ(ProduceToAll("a"), kTopics);
   Fail(Op::kSync, "t11-0/00000000000000000000.log", absl::DataLossError("I/O error"));
-  cluster_.Produce(1, ids_.back(), std::string(WalPolicy::kMaxAppendBytes, 'x'));
+  cluster_.Produce(1, ids_.back(), std::string(WalPolicy::kMaxBytes, 'x'));
   cluster_.loop().RunPosted();
   ProduceToAll("b");
   EXPECT_EQ(cluster_.Positions(1, ids_.back()).durable_end_offset, Offset(1));
