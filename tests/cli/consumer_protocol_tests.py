@@ -16,6 +16,7 @@ from harness.group_wire import coordinator, settle
 from harness.kafka import Client
 from harness.ports import free_port
 from harness.wait import check, eventually
+from harness.wal import await_segments
 
 SESSION = "consumer.session.timeout.ms"
 
@@ -76,6 +77,7 @@ def test_consumer_protocol_a_rolling_restart_is_no_finding(fixture):
         one.leave(client)
     on(node, "group", "reset", "billing", "--all-topics", "--to-latest", "--yes")
     on(node, "group", "delete", "billing", "--yes")
+    await_segments(fixture.directory)
     [log] = pathlib.Path(fixture.directory).rglob("__consumer_offsets-0")
     shows(quorate("log", "dump", str(log), "--records")[1], "group billing: epoch 2",
           "member old-0 (app at /127.0.0.1) subscribes to [orders]", "target epoch 2",

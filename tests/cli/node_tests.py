@@ -21,6 +21,7 @@ from harness.fixture import (
     still_serves,
 )
 from harness.wait import check, eventually
+from harness.wal import await_segments
 
 CORRUPT_MESSAGE, INVALID_TOPIC, UNKNOWN_TOPIC = 2, 17, 3
 
@@ -232,6 +233,7 @@ def test_damage_that_nobody_reads_is_mended(fixture):
                            "--bootstrap-server", node.address)
     check(code == 0, f"create: {err}")
     produce_lines(node, "t", [f"record {i}" for i in range(1000)])
+    await_segments(fixture.directory)
     for damaged, whole in ((node, other), (other, node)):
         path = glob.glob(os.path.join(damaged.data, "t-0", "*.log"))[0]
         with open(glob.glob(os.path.join(whole.data, "t-0", "*.log"))[0], "rb") as f:

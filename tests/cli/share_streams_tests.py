@@ -13,6 +13,7 @@ from harness.fixture import create, produce_lines
 from harness.kafka_wire import WireError
 from harness.streams_wire import StreamsMember
 from harness.wait import check, eventually
+from harness.wal import await_segments
 
 STATE_TOPIC = [f"share.coordinator.state.topic.{key}=1"
                for key in ("num.partitions", "replication.factor", "min.isr")]
@@ -185,6 +186,7 @@ def test_log_dump_explains_share_and_streams_records(fixture):
     node, member = start_queue(fixture)
     member.acknowledge([5, 6])
     StreamsMember([node.address], "counter", "orders").join()
+    await_segments(fixture.directory)
 
     def dump(name):
         [log] = pathlib.Path(fixture.directory).rglob(name)

@@ -16,6 +16,7 @@ from compat.transactions import Transactions
 from harness.command import StepFailed
 from harness.group_wire import QUICK_GROUPS
 from harness.report import Report
+from harness.wal import await_segments
 
 CLASSIC_CLIENTS = {kind.name: kind for kind in CLIENTS}
 SETTINGS = {"log.cleaner.backoff.ms": 200, **QUICK_GROUPS}
@@ -112,6 +113,7 @@ def test_classic_client(report, new_cluster, tmp_path, name):
         session = Session(CLASSIC_CLIENTS[name](cluster.bootstrap, tmp_path), report,
                           Confluent(cluster.bootstrap, tmp_path), 1)
         session.before_restart()
+        await_segments(cluster.nodes[0].data_dir)
         segments = sorted(cluster.nodes[0].data_dir.glob(f"{session.topic}-[0-9]*/*.log"))
         assert sum(java.dump_log(segments).values()) == len(session.produced)
         cluster.restart()

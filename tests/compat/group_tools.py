@@ -20,6 +20,7 @@ from harness.kafka import Client
 from harness.report import Report
 from harness.toolchains import Java
 from harness.wait import eventually
+from harness.wal import await_segments
 
 NAME = "group-tools"
 _RECORDED = pathlib.Path(__file__).with_suffix(".txt")
@@ -119,6 +120,8 @@ def decode_offsets(data_dirs: list[pathlib.Path]) -> str:
 def decode_records(data_dirs: list[pathlib.Path], topic: str, decoder: str,
                    expected: set[int]) -> str:
     """Checks that kafka-dump-log decodes every record of a topic, and finds these record types."""
+    for directory in data_dirs:
+        await_segments(directory)
     files = [str(file) for directory in data_dirs
              for file in sorted(directory.glob(f"**/{topic}-*/*.log"))]
     output = run(Java.find().command("org.apache.kafka.tools.DumpLogSegments", decoder,

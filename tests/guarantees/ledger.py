@@ -12,6 +12,7 @@ import confluent_kafka as kafka
 from backup.stock_client import Client
 from harness.brokers import Brokers
 from harness.wait import check, eventually
+from harness.wal import await_segments
 
 TOPICS = ("t", "__consumer_offsets", "__transaction_state")
 NODE_OF = {"leader": 1, "follower": 3}
@@ -30,6 +31,7 @@ def start_cluster(fixture, durability, *settings, env=None):
                     "-c", f"cleanup.policy={policy}")
     ledger = Ledger(cluster)
     ledger.write()
+    await_segments(fixture.directory)  # Tests damage these records there.
     return cluster, ledger
 
 

@@ -1,4 +1,6 @@
 """Looks at a node's write-ahead log (WAL), whose format is in storage/FORMAT.md."""
+import glob
+import pathlib
 import re
 import struct
 
@@ -38,12 +40,14 @@ def groups(node):
 
 
 def has_entries(node):
+    return (node.data_dir / "wal.state").exists() and _has_entries(node.data_dir)
+
+
+def _has_entries(directory):
     """Whether a generation that counts has a group. Reads only the first header of each file."""
-    if not (node.data_dir / "wal.state").exists():
-        return False
-    (oldest,) = struct.unpack_from(">q", (node.data_dir / "wal.state").read_bytes(), 14)
+    (oldest,) = struct.unpack_from(">q", (directory / "wal.state").read_bytes(), 14)
     for generation in (oldest, oldest + 1):
-        with open(node.data_dir / NAMES[generation % 2], "rb") as file:
+        with open(directory / NAMES[generation % 2], "rb") as file:
             header = file.read(GROUP_HEADER_BYTES)
         if any(header[4:8]) and header[16:32] == struct.pack(">qq", generation, 0):
             return True
@@ -52,3 +56,10 @@ def has_entries(node):
 
 def await_release(*nodes):
     eventually(lambda: not any(map(has_entries, nodes)), "no checkpoint releases the WAL", 60)
+
+
+def await_segments(directory):
+    """Waits until the idle nodes below `directory` have all their records in their segments."""
+    for state in glob.glob(f"{directory}/**/wal.state", recursive=True):
+        eventually(lambda log_dir=pathlib.Path(state).parent: not _has_entries(log_dir),
+                   "no checkpoint releases the WAL", 60)
