@@ -22,13 +22,13 @@ def listens(node):
         return probe.connect_ex(("127.0.0.1", node.controller_port)) == 0
 
 
-def read_until_quarantined(cluster):
+def read_until(cluster, is_remedied):
     def attempt():
         # A client can fail on the leader's bad bytes; librdkafka even aborts at zeros.
         subprocess.run(["kcat", "-Cq", "-t", "t", "-c1", "-b", cluster.servers], timeout=30)
-        return list(pathlib.Path(cluster.nodes[1].data).glob("t-0.replaced.*.stray"))
+        return is_remedied(cluster.nodes[1])
 
-    eventually(attempt, "the damaged replica keeps leading", 60)
+    eventually(attempt, "the leader stays damaged", 60)
 
 
 def test_one_disk(fixture, disk, role, starts, durability):
@@ -100,7 +100,7 @@ def test_a_running_leaders_segment_is_overwritten(fixture):
     with segment.open("r+b") as file:
         file.seek(position)
         file.write(bytes(61))
-    read_until_quarantined(cluster)
+    read_until(cluster, lambda node: "t-0: repaired at offset" in node.log())
     ledger.check_recovered()
 
 
@@ -111,7 +111,7 @@ def test_a_running_leader_loses_a_closed_segment(fixture):
     eventually(lambda: ledger.append(1) or len(segments(cluster.nodes[1], "t")) > 12,
                "the log does not roll", 60)
     segments(cluster.nodes[1], "t")[0].unlink()
-    read_until_quarantined(cluster)
+    read_until(cluster, lambda node: list(pathlib.Path(node.data).glob("t-0.replaced.*.stray")))
     ledger.wait_in_sync()
     ledger.check_readable()
 
