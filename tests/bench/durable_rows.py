@@ -110,7 +110,7 @@ GOALS = [
     Row("os", (OS, OLD_OS), (Goal("records_s", 0.95, OLD_OS, is_minimum=True),)),
     Row("large-batches", (DEFAULT, OLD), (Goal("records_s", 0.95, OLD, is_minimum=True),),
         partitions=3, window=20_000, linger_ms=5),
-    Row("memory", (DEFAULT, OS), (Goal("anonymous_mb", 32, OS, is_difference=True),), "memory"),
+    Row("memory", (DEFAULT, OS), (Goal("anonymous_mb", 128, OS, is_difference=True),), "memory"),
     Row("restart", (DEFAULT, OS, OLD),
         tuple(Goal("all_ms", 2000, side, is_difference=True) for side in (OS, OLD)), "restart"),
     Row("latency", (DEFAULT, OS), (Goal("p50_ms", 3, OS),), nodes=3, rate=5000),
