@@ -17,6 +17,8 @@ void FiveNodes(Scenario* scenario) {
   scenario->controllers = 5;
 }
 
+void WithQuotaChanger(Scenario* scenario) { scenario->quota_samples = 11; }
+
 void FiveVotersThatChange(Scenario* scenario) {
   FiveNodes(scenario);
   scenario->dynamic_voters = true;
@@ -57,11 +59,20 @@ SimNode* NotTheController(Stage& stage) {
 bool HasController(Stage& stage) { return stage.ActiveController() != nullptr; }
 
 // A leader serves nothing before it has committed a record of its own term: it takes over while a
-// follower's disk holds the commit up.
+// follower's disk holds the commit up, and inherits a record that it does not know to be committed.
 void A20(Stage& stage) {
   for (int round = 0; round < 4 && stage.ok(); ++round) {
     SimNode* const old = stage.ActiveController();
     for (const auto& node : stage.nodes()) node->SlowDown({Micros(30'000), Micros(150'000)});
+    QuotaValues change = {};
+    change[kFetchQuota] = 1e9 + round;
+    stage.quotas().Set({{std::nullopt, "nobody", std::nullopt}}, change);
+    stage.Wait("a follower has an uncommitted record", [&] {
+      return std::ranges::any_of(stage.nodes(), [&](const auto& node) {
+        return node.get() != old &&
+               node->raft().core().log_end() > node->raft().core().commit_index();
+      });
+    });
     stage.Restart(*old, End::kProcess, milliseconds(600));
     stage.WaitForAnotherController(old);
     SimNode* const next = stage.ActiveController();
@@ -249,7 +260,8 @@ void L10(Stage& stage) {
 
 std::vector<DirectedScenario> QuorumScenarios() {
   return {
-      {"A20", "a new leader serves nothing before it has committed in its term", A20},
+      {"A20", "a new leader serves nothing before it has committed in its term", A20,
+       WithQuotaChanger},
       {"C5", "all restart at once", C5},
       {"C6", "a leader restarts at once: never again in the same term", C6},
       {"C18", "a leader leaves while a change of voters is under way", C18, FiveVotersThatChange},
