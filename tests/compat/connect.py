@@ -107,6 +107,8 @@ def copy_files(client: Any, directory: pathlib.Path) -> str:
     def worker() -> Iterator[Worker]:
         process = Worker(client.java_command, client.bootstrap, directory, name)
         try:
+            # The JVM scans all plugins first, which asks nothing of the broker.
+            eventually(lambda: process.ask("connector-plugins"), "the worker's start", 120)
             yield process
         finally:
             process.kill()
