@@ -36,7 +36,8 @@ def add_quorate(layer: Layer, tarball: tarfile.TarFile) -> None:
     """The tarball's one folder as /opt/quorate, and links where scripts look for the programs."""
     for entry in tarball:
         _, _, path = entry.name.partition("/")
-        if f"{path}/".startswith("share/man/"):  # The image has no program that shows them.
+        # The image has no program that shows either kind of manual.
+        if f"{path}/".startswith("share/man/") or path.endswith(".md"):
             continue
         entry.name = f"opt/quorate/{path}" if path else "opt/quorate"
         layer.add(entry, tarball.extractfile(entry) if entry.isfile() else None)
