@@ -126,6 +126,10 @@ class CachedFile final : public File, private FilePages {
   void Drop(int64_t offset, int64_t length) const override {
     if (const std::shared_ptr<const File> file = Opened()) file->pages().Drop(offset, length);
   }
+  void StartWriteback(int64_t offset, int64_t length) const override {
+    if (const std::shared_ptr<const File> file = Opened())
+      file->pages().StartWriteback(offset, length);
+  }
 
   const std::string path_;  // when it was opened
   const std::shared_ptr<OpenFiles> table_;

@@ -12,6 +12,9 @@
 
 #include <cstdint>
 #include <memory>
+#include <vector>
+
+#include "base/bytes.h"
 
 namespace quorate {
 
@@ -33,6 +36,16 @@ class FilePages {
 
   // Drops the pages of the range that the disk has: the next read shows what is on the disk.
   virtual void Drop(int64_t /*offset*/, int64_t /*length*/) const {}
+
+  // Has the disk begin to write the changed pages of the range, which makes nothing durable. The
+  // next sync reports any error.
+  // BLOCKS: while the disk's queue is full.
+  virtual void StartWriteback(int64_t /*offset*/, int64_t /*length*/) const {}
+
+  // If the range begins with bytes that wait outside the file (File::written_end), adds those to
+  // `pieces`, without a copy and in at most `max_pieces`.
+  virtual void Peek(int64_t /*offset*/, int64_t /*length*/, size_t /*max_pieces*/,
+                    std::vector<SharedBytes>* /*pieces*/) const {}
 };
 
 }  // namespace quorate

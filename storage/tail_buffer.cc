@@ -95,6 +95,19 @@ class TailBuffer::Reader final : public File, private FilePages {
   }
   std::shared_ptr<void> WatchRead() const override { return file_->pages().WatchRead(); }
   void Drop(int64_t offset, int64_t length) const override { file_->pages().Drop(offset, length); }
+  void Peek(int64_t offset, int64_t length, size_t max_pieces,
+            std::vector<SharedBytes>* pieces) const override {
+    const MutexLock lock(&tail_->mu_);
+    const std::vector<Extent>& extents = tail_->extents_;
+    if (tail_->file_ != file_ || offset < extents.front().position) return;
+    for (auto it = std::ranges::upper_bound(extents, offset, {}, &Extent::end);
+         it != extents.end() && it->position < offset + length && max_pieces-- > 0; ++it) {
+      const int64_t from = std::max(offset, it->position);
+      const int64_t to = std::min(offset + length, it->end());
+      pieces->push_back(it->bytes.Slice(static_cast<size_t>(from - it->position),
+                                        static_cast<size_t>(to - from)));
+    }
+  }
 
   const std::shared_ptr<File> file_;
   const std::shared_ptr<TailBuffer> tail_;
@@ -102,7 +115,7 @@ class TailBuffer::Reader final : public File, private FilePages {
 
 void TailBuffer::Add(std::shared_ptr<File>* file, int64_t position, SharedBytes bytes) {
   QCHECK(!bytes.empty());
-  if (dynamic_cast<Reader*>(file->get()) == nullptr)
+  if (const File& present = **file; typeid(present) != typeid(Reader))
     *file = std::make_shared<Reader>(*file, shared_from_this());
   const std::shared_ptr<File>& stored = static_cast<Reader&>(**file).stored();
   const MutexLock lock(&mu_);
@@ -117,21 +130,24 @@ bool TailBuffer::empty() const {
   return extents_.empty();
 }
 
-absl::Status TailBuffer::WriteOut() {
+absl::Status TailBuffer::WriteOut(bool starts_writeback) {
   const MutexLock writing(&write_mu_);
   std::shared_ptr<File> file;
   int64_t position = 0;
+  int64_t end = 0;
   std::vector<std::string_view> pieces;
   {
     const MutexLock lock(&mu_);
     if (extents_.empty()) return absl::OkStatus();
     file = file_;
     position = extents_.front().position;
+    end = extents_.back().end();
     pieces.reserve(extents_.size());
     for (const Extent& extent : extents_) pieces.push_back(extent.bytes.view());
   }
   FAILPOINT("storage.before_write_out");
   absl::Status written = file->WriteAt(position, pieces);
+  if (written.ok() && starts_writeback) file->pages().StartWriteback(position, end - position);
   const MutexLock lock(&mu_);
   if (written.ok() || MUTANT("tail-dropped-after-error")) Remove(pieces.size());
   return written;

@@ -35,7 +35,7 @@ class TailBuffer : public std::enable_shared_from_this<TailBuffer> {
 
   // Writes the present extents to their file, without a sync. BLOCKS.
   // ERRORS: as File::WriteAt; the extents then stay.
-  absl::Status WriteOut();
+  absl::Status WriteOut(bool starts_writeback = false);
   // Gives the extents up, because their segment is removed. BLOCKS.
   void Discard();
 

@@ -8,6 +8,7 @@
 #include <string>
 #include <string_view>
 #include <thread>
+#include <vector>
 
 #include "base/file_pages.h"
 #include "base/posix/posix_file_system.h"
@@ -36,6 +37,21 @@ class TailBufferTest : public ::testing::Test {
   std::shared_ptr<File> file_ = files_.Open("/0.log", OpenMode::kCreate).value();
   const std::shared_ptr<TailBuffer> tail_ = std::make_shared<TailBuffer>();
 };
+
+TEST_F(TailBufferTest, PeekGivesTheExtentsOfARangeThatBeginsInTheTail) {
+  const auto peek = [this](int64_t offset, int64_t length, size_t max_pieces) {
+    std::vector<SharedBytes> pieces;
+    file_->pages().Peek(offset, length, max_pieces, &pieces);
+    std::string text;
+    for (const SharedBytes& piece : pieces) text += std::string(piece.view()) + ";";
+    return text;
+  };
+  EXPECT_EQ(peek(6, 3, 2), "67;8;");
+  EXPECT_EQ(peek(5, 5, 1), "567;");
+  EXPECT_EQ(peek(4, 6, 2), "");
+  ASSERT_TRUE(tail_->WriteOut(/*starts_writeback=*/true).ok());
+  EXPECT_EQ(peek(6, 3, 2), "");
+}
 
 TEST_F(TailBufferTest, EveryRangeReadsAsIfItWereWritten) {
   const std::string all = "0123456789";

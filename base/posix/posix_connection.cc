@@ -13,6 +13,7 @@
 
 #include "absl/strings/str_format.h"
 #include "base/check.h"
+#include "base/file_pages.h"
 #include "base/file_system.h"
 #include "base/posix/posix_error.h"
 
@@ -254,7 +255,8 @@ ssize_t PosixConnection::WriteFront(size_t budget) {
 }
 
 ssize_t PosixConnection::WriteBytes(size_t budget) {
-  std::array<iovec, 64> vectors;
+  std::array<iovec, 512> vectors;
+  std::vector<SharedBytes> deferred;  // keeps them until they are sent
   size_t count = 0;
   size_t total = 0;
   std::span<char> space;  // that is left for copies
@@ -269,11 +271,24 @@ ssize_t PosixConnection::WriteBytes(size_t budget) {
       total += length;
       continue;
     }
+    const FileSlice& slice = std::get<FileSlice>(piece);
+    const int64_t offset = slice.offset + static_cast<int64_t>(skip);
+    const size_t earlier = deferred.size();
+    slice.file->pages().Peek(offset, static_cast<int64_t>(length), vectors.size() - count,
+                             &deferred);
+    if (deferred.size() > earlier && !slice.is_revoked()) {
+      const size_t end = total + length;
+      for (const SharedBytes& bytes : std::span(deferred).subspan(earlier)) {
+        vectors[count++] = {const_cast<char*>(bytes.data()), bytes.size()};
+        total += bytes.size();
+      }
+      if (total < end) break;
+      continue;
+    }
     if (space.data() == nullptr) space = GatherSpace();
     if (std::min(length, kSmallSliceBytes) > space.size()) break;
-    const FileSlice& slice = std::get<FileSlice>(piece);
-    const absl::StatusOr<size_t> got = slice.file->ReadAt(
-        slice.offset + static_cast<int64_t>(skip), space.data(), std::min(length, space.size()));
+    const absl::StatusOr<size_t> got =
+        slice.file->ReadAt(offset, space.data(), std::min(length, space.size()));
     // What is wrong with it shows once it is the first.
     if (slice.is_revoked() && count > 0) break;
     if ((got.value_or(0) == 0 || slice.is_revoked()) && count == 0) return WriteFile(budget);

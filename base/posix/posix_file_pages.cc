@@ -58,4 +58,10 @@ void PosixFilePages::Drop(int64_t offset, int64_t length) const {
   static_cast<void>(posix_fadvise(fd_, offset, length, POSIX_FADV_DONTNEED));
 }
 
+// A flag that waits would take the file's error away from the next sync.
+void PosixFilePages::StartWriteback(int64_t offset, int64_t length) const {
+  const SyncWatch::Scope watched(watch_, path_, SyncWatch::Call::kWrite);
+  static_cast<void>(sync_file_range(fd_, offset, length, SYNC_FILE_RANGE_WRITE));
+}
+
 }  // namespace quorate

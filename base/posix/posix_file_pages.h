@@ -24,6 +24,7 @@ class PosixFilePages final : public FilePages {
   void Load(int64_t offset, int64_t length) const override;
   std::shared_ptr<void> WatchRead() const override;
   void Drop(int64_t offset, int64_t length) const override;
+  void StartWriteback(int64_t offset, int64_t length) const override;
 
  private:
   const int fd_;

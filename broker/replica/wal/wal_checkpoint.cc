@@ -11,7 +11,7 @@ namespace {
 // The first one may have begun before the generation's last append.
 constexpr int kFlushesPerAttempt = 2;
 constexpr double kEndsAtFilled = 0.8;
-constexpr int kMinFlushing = 4;
+constexpr int kFlushingWhenIdle = 8;
 // For a lag of all logs. Each flush also takes some turns of the loop, which are long under load.
 constexpr int kFlushingPerLag = 128;
 
@@ -40,8 +40,8 @@ bool WalCheckpoint::IsFlushed(WalMember& member) const {
 
 int WalCheckpoint::MaxFlushing() const {
   const double begun = 1 - static_cast<double>(waiting_.size()) / static_cast<double>(logs_);
-  const double lag = std::max(env_.filled() / kEndsAtFilled - begun, 0.0);
-  return kMinFlushing + static_cast<int>(kFlushingPerLag * lag);
+  const double lag = std::clamp(env_.filled() / kEndsAtFilled - begun, 0.0, 1.0);
+  return (env_.is_idle() ? kFlushingWhenIdle : 1) + static_cast<int>(kFlushingPerLag * lag);
 }
 
 void WalCheckpoint::StartFlushes() {

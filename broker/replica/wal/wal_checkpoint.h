@@ -4,7 +4,7 @@
 // whose flush fails keeps the checkpoint from ending, until a later flush succeeds or its entries
 // are voided.
 //
-// It aims to end shortly before the next generation is full, and runs more flushes at once while it
+// It aims to end shortly before the next generation does, and runs more flushes at once while it
 // is behind that pace. So it follows any disk's latency, and takes no more of a volume's IOPS from
 // the WAL's own syncs than it must.
 //
@@ -31,6 +31,7 @@ class WalCheckpoint {
   struct Env {
     const WalWriter* writer = nullptr;
     std::function<double()> filled;    // the part of the next generation that is used
+    std::function<bool()> is_idle;     // no append waits behind its flushes
     std::function<void()> on_stopped;  // it is done, or waits for Continue; must not destroy it
   };
   WalCheckpoint(Env env, int64_t generation, std::vector<std::shared_ptr<WalMember>> members);

@@ -49,7 +49,7 @@ struct WalMember {
   std::array<Span, 2> spans = {};
   int64_t group = -1;   // the number of the latest one with an entry
   size_t in_group = 0;  // its index among the members of that group
-  int64_t sweep = -1;   // the number of the latest one that its tail has waited for
+  bool awaits_sweep = false;
 };
 
 }  // namespace quorate

@@ -54,7 +54,7 @@ std::optional<SharedBytes> WalSeat::MaybeDefer(LogState& log, const SegmentWrite
   std::optional<SharedBytes> copy = MaybeAdd(log, write, wal);
   was_declined_ = !copy.has_value();
   if (was_declined_) return std::nullopt;
-  wal.tails().OnDeferred(*member_);
+  wal.tails().OnDeferred(member_);
   deferred_to_ = write.next;
   return copy;
 }

@@ -1,8 +1,9 @@
 // broker/replica/wal/wal_tails.h
 //
-// WalTails bounds the memory and the age of the deferred writes of one directory. A sweep writes
-// out the tails of all logs that have grown since the last one began, and so frees the arena's
-// older blocks. It syncs nothing, and appends go on meanwhile.
+// WalTails bounds the memory of the deferred writes of one directory. The logs take turns to have
+// their tails written out, which frees the arena's older blocks. Each sweep takes as many logs as
+// the appends since the last one have earned, so the disk sees no burst. It syncs nothing, and
+// appends go on meanwhile.
 //
 // A tail whose write lacks space stays, until a flush of its log succeeds. While the arena is at
 // its limit, appends write through.
@@ -11,8 +12,8 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <memory>
-#include <vector>
 
 #include "broker/replica/wal/wal_member.h"
 #include "storage/tail_buffer.h"
@@ -36,18 +37,27 @@ class WalTails {
   // Whether a further write may be deferred.
   bool HasRoom() const;
   // The tail of `member` gets the batches of the latest entry.
-  void OnDeferred(WalMember& member);
-  // Begins a sweep if enough has gathered, or else if `is_due`, unless one is running.
+  void OnDeferred(const std::shared_ptr<WalMember>& member);
+  // Begins a sweep if enough has gathered, or else one of some logs if `is_due`, unless one is
+  // running.
   void MaybeSweep(bool is_due);
-  // Nothing is appended for now.
-  void Shrink() { arena_.Close(); }
+  // All logs are flushed, and nothing is appended for now.
+  void Shrink();
 
  private:
+  // A log whose tail has grown since its last turn.
+  struct Waiting {
+    std::shared_ptr<WalMember> member;
+    int64_t since = 0;  // `taken_bytes_` then
+  };
+
+  std::shared_ptr<TailBuffer> TakeNext();
+
   LogDirectory* const directory_;
   WalArena arena_;
-  std::vector<std::shared_ptr<TailBuffer>> grown_;
-  int64_t taken_bytes_ = 0;  // since the last sweep began
-  int64_t sweep_ = 0;        // the number of the next one
+  std::deque<Waiting> waiting_;
+  int64_t taken_bytes_ = 0;
+  int64_t swept_at_ = 0;  // `taken_bytes_` when the last sweep began
   bool is_sweeping_ = false;
 };
 

@@ -16,6 +16,8 @@ namespace {
 // A checkpoint costs a sync for each log, so a generation grows with their number.
 constexpr int64_t kGenerationBytesPerLog = 512 << 10;
 constexpr int64_t kMinGenerationBytes = 16 << 20;
+constexpr Micros kGenerationAgePerLog = Millis(5);
+constexpr Micros kMinGenerationAge = std::chrono::seconds(10);
 // Lets a simulation fill the WAL.
 constexpr int64_t kTinyGenerationBytes = 64 << 10;
 
@@ -70,7 +72,6 @@ std::optional<SharedBytes> WriteAheadLog::Add(const std::shared_ptr<WalMember>& 
     group.ends.emplace_back(member, write.next);
   }
   group.ends[member->in_group].second = write.next;
-  was_used_ = true;
   return space.bytes.Slice(entry_bytes - batch_bytes, batch_bytes);
 }
 
@@ -83,10 +84,9 @@ std::vector<SharedBytes> WriteAheadLog::Group::Take() {
 bool WriteAheadLog::TryAppend(Group& group, const WalArena::Space& entry) {
   const MutexLock lock(&group.mu);
   if (group.is_taken || group.generation != current_.number) return false;
-  const int64_t bytes = group.bytes + static_cast<int64_t>(entry.bytes.size());
-  const int64_t padded = WalPadded(bytes);
-  if (padded > kWalMaxGroupBytes) return false;
-  group.bytes = bytes;
+  const int64_t bytes =
+      std::max<int64_t>(group.bytes, kWalGroupHeaderBytes) + std::ssize(entry.bytes);
+  if (WalPadded(bytes) > kWalMaxGroupBytes) return false;
   if (group.entries.empty() || !entry.is_adjacent) {
     group.entries.push_back(entry.bytes);
   } else {
@@ -94,7 +94,7 @@ bool WriteAheadLog::TryAppend(Group& group, const WalArena::Space& entry) {
     QCHECK(run.data() + run.size() == entry.data);
     run = run.Wrap({run.data(), run.size() + entry.bytes.size()});
   }
-  const int64_t growth = padded - std::exchange(group.padded_bytes, padded);
+  const int64_t growth = WalPadded(bytes) - WalPadded(std::exchange(group.bytes, bytes));
   unsynced_bytes_ += growth;
   current_.bytes += growth;
   QCHECK_LE(current_.bytes, kMaxGenerationBytes);
@@ -105,6 +105,7 @@ void WriteAheadLog::BeginGroup() {
   const auto group = groups_.emplace_back(std::make_shared<Group>());
   group->number = ++last_group_;
   group->generation = current_.number;
+  last_group_at_ = loop_->Now();
   // The other appends of this turn join it, and so do later ones while the thread is busy.
   loop_->Post(guard_.Wrap([this, group = group] { Submit(group); }));
 }
@@ -116,13 +117,12 @@ void WriteAheadLog::Submit(const std::shared_ptr<Group>& group) {
       [writer = writer_, group] { return writer->Write(group->generation, group->Take()); },
       [this, group](const absl::Status& written) { OnWritten(group, written); });
   tails_.MaybeSweep(/*is_due=*/false);
-  MaybeBeginCheckpoint(/*is_due=*/loop_->Now() - current_.began > kMaxGenerationAge ||
-                       BUGGIFY("wal.checkpoint_soon", 0.1));
+  MaybeBeginCheckpoint(/*is_due=*/BUGGIFY("wal.checkpoint_soon", 0.1));
 }
 
 void WriteAheadLog::RemoveGroup(const std::shared_ptr<Group>& group) {
   QCHECK_EQ(std::erase(groups_, group), 1U);
-  unsynced_bytes_ -= group->padded_bytes;
+  unsynced_bytes_ -= WalPadded(group->bytes);
   QCHECK_EQ(groups_.empty(), unsynced_bytes_ == 0);
 }
 
@@ -176,17 +176,24 @@ Offset WriteAheadLog::FirstLogged(WalMember& member) const {
   return Offset(INT64_MAX);
 }
 
+double WriteAheadLog::Progress(int64_t logs) const {
+  if (current_.members.empty()) return 0;
+  const int64_t large =
+      std::min(std::max(logs * kGenerationBytesPerLog, kMinGenerationBytes), current_.full_bytes);
+  const std::chrono::duration<double> old =
+      std::max(logs * kGenerationAgePerLog, kMinGenerationAge);
+  return std::max(static_cast<double>(current_.bytes) / static_cast<double>(large),
+                  (loop_->Now() - current_.began) / old);
+}
+
 void WriteAheadLog::MaybeBeginCheckpoint(bool is_due) {
   if (checkpoint_ != nullptr || current_.members.empty()) return;
-  const int64_t large =
-      std::max(std::ssize(current_.members) * kGenerationBytesPerLog, kMinGenerationBytes);
-  if (!is_due && current_.bytes < std::min(large, current_.full_bytes)) return;
-  const auto filled = [this] {
-    return static_cast<double>(current_.bytes) / static_cast<double>(current_.full_bytes);
-  };
+  const int64_t logs = std::ssize(current_.members);
+  if (!is_due && Progress(logs) < 1) return;
   checkpoint_ = std::make_unique<WalCheckpoint>(
-      WalCheckpoint::Env{writer_.get(), filled, [this] { OnCheckpointStopped(); }}, current_.number,
-      std::move(current_.members));
+      WalCheckpoint::Env{writer_.get(), [this, logs] { return Progress(logs); },
+                         [this] { return IsIdle(); }, [this] { OnCheckpointStopped(); }},
+      current_.number, std::move(current_.members));
   current_ = {.number = current_.number + 1, .began = MonoTime()};
   if (BUGGIFY("wal.fills_soon", 0.5)) current_.full_bytes = kTinyGenerationBytes;
   // A log may be in the middle of an append.
@@ -230,13 +237,12 @@ void WriteAheadLog::ArmTick() {
 }
 
 void WriteAheadLog::OnTick() {
-  const bool is_idle = !std::exchange(was_used_, false);
   MaybeResumeAppends();
   // A directory that returns has voided its entries, and the next append starts the ticks again.
   if (!MayUseDirectory()) return;
   tails_.MaybeSweep(/*is_due=*/true);
   if (checkpoint_ != nullptr) checkpoint_->Continue();
-  MaybeBeginCheckpoint(is_idle);
+  MaybeBeginCheckpoint(/*is_due=*/IsIdle());
   if (checkpoint_ != nullptr || !current_.members.empty()) return ArmTick();
   lacks_space_ = false;  // The files are empty again.
   tails_.Shrink();

@@ -45,11 +45,10 @@ class LogDirectory;
 class WriteAheadLog {
  public:
   // The bound of each of the two files.
-  static constexpr int64_t kMaxGenerationBytes = 128 << 20;
+  static constexpr int64_t kMaxGenerationBytes = 256 << 20;
   // It counts as full from here on. The rest is for the appends that are being written.
-  static constexpr int64_t kFullGenerationBytes = 104 << 20;
+  static constexpr int64_t kFullGenerationBytes = 232 << 20;
   static constexpr int64_t kMaxUnsyncedBytes = 24 << 20;
-  static constexpr Micros kMaxGenerationAge = std::chrono::seconds(10);
   // Without an append for so long, a checkpoint empties the WAL.
   static constexpr Micros kIdleAfter = std::chrono::milliseconds(500);
 
@@ -85,8 +84,7 @@ class WriteAheadLog {
 
     int64_t number = 0;
     int64_t generation = 0;
-    int64_t bytes = kWalGroupHeaderBytes;
-    int64_t padded_bytes = 0;
+    int64_t bytes = 0;  // with its header, once it has an entry
     std::vector<std::pair<std::shared_ptr<WalMember>, Offset>> ends;
     Mutex mu;
     bool is_taken ABSL_GUARDED_BY(mu) = false;
@@ -108,7 +106,10 @@ class WriteAheadLog {
   void OnWritten(const std::shared_ptr<Group>& group, const absl::Status& status);
   void RemoveGroup(const std::shared_ptr<Group>& group);
   void MaybeResumeAppends();
-  // Ends the generation if it is large, or else if `is_due`, and no checkpoint is running.
+  // How near the generation is to its end, by size or age, if it has so many logs; 1: it is due.
+  double Progress(int64_t logs) const;
+  bool IsIdle() const { return loop_->Now() - last_group_at_ >= kIdleAfter; }
+  // Ends the generation if it is large or old, or else if `is_due`, and no checkpoint is running.
   void MaybeBeginCheckpoint(bool is_due);
   void OnCheckpointStopped();
   void MaybeRelease();
@@ -124,12 +125,12 @@ class WriteAheadLog {
   std::deque<std::shared_ptr<Group>> groups_;  // not written yet, oldest first
   WalTails tails_{directory_};
   int64_t last_group_ = 0;
+  MonoTime last_group_at_;
   int64_t unsynced_bytes_ = 0;
   std::vector<Task> awaiting_room_;
   MonoTime awaiting_since_;
   bool is_stuck_ = false;     // the checkpoint or its release has failed, until it is released
   bool lacks_space_ = false;  // until the next tick
-  bool was_used_ = false;     // since the last tick
   bool is_releasing_ = false;
   std::unique_ptr<WalCheckpoint> checkpoint_;  // of the generation before; null: it is released
   Timer tick_{loop_};

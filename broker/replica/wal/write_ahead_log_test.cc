@@ -161,6 +161,24 @@ TEST_F(WriteAheadLogTest, AppendsWriteThroughWhileTheArenaIsAtItsLimit) {
   EXPECT_THAT(*files().ReadFile("/data/t11-0/00000000000000000000.log"), HasSubstr("second"));
 }
 
+TEST_F(WriteAheadLogTest, LogsTakeTurnsToHaveTheirTailsWritten) {
+  Start();
+  ASSERT_EQ(ProduceToAll("first"), kTopics);
+  ASSERT_EQ(ProduceToAll("second"), kTopics);
+  WalTails& tails = cluster_.partition(1, ids_[0])->handle().directory()->wal().tails();
+  const auto waiting = [this] {
+    return std::ranges::count_if(ids_, [this](const TopicPartition& id) {
+      return cluster_.partition(1, id)->handle().log()->state().has_tail();
+    });
+  };
+  for (const int left : {5, 2}) {  // A round takes 2 MiB.
+    tails.Take(WalArena::kBlockBytes);
+    tails.MaybeSweep(/*is_due=*/false);
+    cluster_.Run();
+    EXPECT_EQ(waiting(), left);
+  }
+}
+
 TEST_F(WriteAheadLogTest, ThereIsNoneBeforeTheUpgradeIsFinalized) {
   Start(kWalLevel - 1);
   ASSERT_EQ(ProduceToAll("a"), kTopics);
