@@ -86,6 +86,33 @@ TEST_F(AcksTest, AnAppendDuringAFlushIsAnsweredWhenTheFlushEnds) {
   EXPECT_TRUE(produced[3]->outcome.has_value());
 }
 
+TEST_F(AcksTest, AFollowerFetchesWhileItFlushesIfItsLeaderKnowsOfThat) {
+  for (const bool takes_durable_offset : {false, true}) {
+    cluster_.broker(1).takes_durable_offset = takes_durable_offset;
+    const TopicPartition id = cluster_.MakeTopic(takes_durable_offset ? "new" : "old", {1, 2});
+    cluster_.Run();
+    cluster_.broker(2).pool->hold = true;
+    const auto first = cluster_.Produce(1, id, "a");
+    cluster_.Run();
+    const auto second = cluster_.Produce(1, id, "b");
+    cluster_.Run(milliseconds(8));
+    EXPECT_EQ(cluster_.Positions(2, id).end_offset, Offset(takes_durable_offset ? 2 : 1));
+    EXPECT_FALSE(first->outcome.has_value());
+    cluster_.broker(2).pool->Release();
+    cluster_.Run(milliseconds(1));
+    EXPECT_TRUE(second->outcome.has_value());
+  }
+}
+
+TEST_F(AcksTest, AFollowerStopsFetchingFarAheadOfItsDisk) {
+  const TopicPartition id = cluster_.MakeTopic("t", {1, 2});
+  cluster_.Run();
+  cluster_.broker(2).pool->hold = true;
+  for (int i = 0; i < 40; ++i) cluster_.Produce(1, id, std::string(1'000'000, 'x'));
+  cluster_.Run(milliseconds(200));
+  EXPECT_EQ(cluster_.Positions(2, id).end_offset, Offset(34));
+}
+
 TEST_F(AcksTest, NoRecordStaysUnflushedForLongerThanFlushMs) {
   const TopicPartition id =
       cluster_.MakeTopic("t", {1, 2}, {{"quorate.durability", "os"}, {"flush.ms", "500"}});

@@ -82,6 +82,8 @@ struct FetchPartition {
   Offset fetch_offset{0};
   LeaderEpoch last_fetched_epoch = kNoLeaderEpoch;  // of the fetcher's last record; see diverging
   Offset log_start_offset = kNoOffset;              // a follower's
+  // A follower acknowledges only the records below this; kNoOffset: those below the fetch offset.
+  Offset durable_offset = kNoOffset;
   int32_t max_bytes = 1 << 20;
   // The follower's high watermark (Fetch v18); the largest value: not told.
   Offset high_watermark{std::numeric_limits<int64_t>::max()};

@@ -197,6 +197,8 @@ const std::vector<Mutant>& Mutants() {
       {"H5", "cut-on-loop", "--scenario H5c"},
       // acks=all is answered at the append, before any follower has the records.
       {"I17", "ack-before-isr", kDense},
+      // A leader counts the records that a follower is still flushing.
+      {"B19", "ack-by-fetch-offset", "--scenario B19"},
       // A log is compacted up to its end, including records that are not committed and transactions
       // that are not decided.
       {"I2", "compact-uncommitted", kAway},

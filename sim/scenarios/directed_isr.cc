@@ -1,4 +1,8 @@
 // In-sync replicas, eligible leaders, min.insync.replicas, brokers' lives: groups B and F.
+#include <map>
+#include <optional>
+#include <utility>
+
 #include "broker/broker.h"
 #include "broker/replica/partition/partition.h"
 #include "broker/replica/replica_manager.h"
@@ -279,6 +283,31 @@ void F15(Stage& stage) {
   }
 }
 
+// The followers' disks are slow, so they fetch records while they still flush earlier ones.
+void B19(Stage& stage) {
+  SimNode* const leader = stage.LeaderOf();
+  for (const auto& node : stage.nodes()) {
+    if (node.get() != leader) node->SlowDown({Micros(20'000), Micros(60'000)});
+  }
+  int fetches_ahead = 0;
+  std::map<const SimNode*, PartitionPositions> earlier;
+  stage.Wait("followers fetch while they flush", [&] {
+    const Offset committed = stage.At(*leader).value_or(PartitionPositions()).high_watermark;
+    for (const auto& node : stage.nodes()) {
+      const std::optional<PartitionPositions> at = stage.At(*node);
+      if (node.get() == leader || !at.has_value() || !stage.InIsr(*node)) continue;
+      stage.Expect(at->durable_end_offset >= committed, "all committed records are durable");
+      const PartitionPositions before = std::exchange(earlier[node.get()], *at);
+      fetches_ahead +=
+          at->durable_end_offset < before.end_offset && at->end_offset > before.end_offset;
+    }
+    return fetches_ahead >= 20;
+  });
+  for (const auto& node : stage.nodes()) node->SlowDown(stage.scenario().pool);
+  for (const auto& node : stage.nodes()) stage.Restart(*node, SimNode::End::kMachine, Millis(5));
+  stage.WaitForAllInSync();
+}
+
 }  // namespace
 
 std::vector<DirectedScenario> IsrScenarios() {
@@ -299,6 +328,7 @@ std::vector<DirectedScenario> IsrScenarios() {
       {"B7", "AlterPartition responses are lost", B7},
       {"B8", "the high watermark counts the maximal ISR", B8},
       {"B15", "an unclean stop removes a broker from its ISRs", B15},
+      {"B19", "a follower's fetch acknowledges only what it has flushed", B19},
       {"F4", "producer ids across fail-overs of the controller", F4,
        [](Scenario* scenario) {
          scenario->producer.id_pause = Micros(2'000);

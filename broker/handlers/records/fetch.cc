@@ -63,6 +63,7 @@ struct FetchCall {
   FetchSessionCache* sessions;
   std::shared_ptr<const ConnectionInfo> connection;
   int16_t version;
+  bool is_follower = false;
   Isolation isolation = Isolation::kReadUncommitted;
   Reply<FetchResponse> reply;
   FetchId parked_as = FetchId::kNone;  // if it has to wait
@@ -205,6 +206,7 @@ void RespondToFetch(FetchCall& call, FetchResult result) {
   const ImagePtr image = call.images->image();
   FetchResponse response;
   response.session_id = call.session.session_id;
+  response.takes_durable_offset = call.is_follower;
   std::set<NodeId> new_leaders;
   for (const RejectedPartition& refused : call.refused) {
     SetUnread(AddPartition(&response, refused.topic, refused.topic_id), refused.partition,
@@ -262,6 +264,7 @@ FetchPartition ToFetchPartition(const Uuid& id, const FetchRequest::FetchPartiti
   out.fetch_offset = Offset(asked.fetch_offset);
   out.last_fetched_epoch = LeaderEpoch(asked.last_fetched_epoch);
   out.log_start_offset = Offset(asked.log_start_offset);
+  out.durable_offset = Offset(asked.durable_offset);
   out.max_bytes = asked.partition_max_bytes;
   out.high_watermark = Offset(asked.high_watermark);
   out.wants_producers = asked.wants_producers;
@@ -376,6 +379,7 @@ void Fetch(const RequestContext& context, const FetchRequest& request, Reply<Fet
     return RefuseAll(context, request, KafkaError::kInconsistentClusterId, std::move(reply));
   }
   auto call = std::make_shared<FetchCall>(context, images, sessions, std::move(reply));
+  call->is_follower = follower;
   if (request.isolation_level == 1) call->isolation = Isolation::kReadCommitted;
   const uint64_t connection = context.connection->id;
   FetchSessionRequest session = ToSessionRequest(request, follower, call.get());

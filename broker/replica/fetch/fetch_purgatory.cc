@@ -38,8 +38,9 @@ void FetchPurgatory::Evaluate(Parked* fetch, uint32_t index) {
   if (slot.is_verifying) --fetch->verifying;
   QCHECK_GE(fetch->loading_bytes, 0);
   const int64_t room = std::max<int64_t>(fetch->spec.max_bytes - fetch->bytes, 0);
-  // The first partition with records gives one whole batch, whatever the limits.
-  const bool at_least_one = fetch->bytes == 0;
+  // The first partition with records gives one whole batch, whatever the limits, unless a follower
+  // only acknowledges a flush.
+  const bool at_least_one = fetch->bytes == 0 && (room > 0 || !fetch->spec.is_follower());
   int64_t limit = std::min<int64_t>(room, wanted.max_bytes);
   if (BUGGIFY("broker.fetch_one_byte", 0.05)) limit = std::min<int64_t>(limit, 1);
   if (at_least_one) limit = std::max<int64_t>(limit, 1);

@@ -13,6 +13,7 @@ kafka::FetchRequest::FetchPartition ToWire(const FetchPartition& fetch) {
   out.fetch_offset = fetch.fetch_offset.value();
   out.last_fetched_epoch = fetch.last_fetched_epoch.value();
   out.log_start_offset = fetch.log_start_offset.value();
+  out.durable_offset = fetch.durable_offset.value();
   out.partition_max_bytes = fetch.max_bytes;
   out.high_watermark = fetch.high_watermark.value();
   out.wants_producers = fetch.wants_producers;

@@ -32,6 +32,7 @@ std::optional<FetchPartition> FollowerProgress::NextFetch(const replica::Followi
     }
     if (fetch.fetch_offset < log.log_start_offset()) return std::nullopt;
   }
+  if (handle_.held_end() < fetch.fetch_offset) fetch.durable_offset = handle_.held_end();
   fetch.log_start_offset = log.log_start_offset();
   fetch.high_watermark = high_watermark;
   fetch.wants_producers = !role.has_adopted_producers && log.producers().table().has_unknown_past();

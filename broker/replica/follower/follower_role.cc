@@ -46,8 +46,12 @@ FollowerRole::FollowerRole(PartitionEnv* env, Partition& partition, LogHandle& h
       handle_(handle),
       progress_(partition.id(), handle, partition.maintenance().shortage()) {}
 
+bool FollowerRole::MayFetch() const {
+  return partition_.Is<replica::Following>() && log()->failure().ok();
+}
+
 std::optional<FetchPartition> FollowerRole::NextFetch() const {
-  if (!partition_.Is<replica::Following>() || !log()->failure().ok()) return std::nullopt;
+  if (!MayFetch()) return std::nullopt;
   return progress_.NextFetch(partition_.lifecycle().current().As<replica::Following>(),
                              partition_.high_watermark());
 }
@@ -62,31 +66,30 @@ Throttle* FollowerRole::FetchThrottle() const {
   return is_named && env_->throttles->follower.limits() ? &env_->throttles->follower : nullptr;
 }
 
-bool FollowerRole::FlushForFetch(Task done) {
-  if (!partition_.Is<replica::Following>() || !log()->failure().ok()) return false;
-  if (handle_.is_writing()) {
-    if (MUTANT("truncate-during-write")) return false;
-    handle_.Run(LogHandle::Access::kWrite, [done = std::move(done)](Log*) mutable { done(); });
-    return true;
-  }
-  if (!MustFlushForFetch()) {
-    if (!handle_.MustAwaitWal()) return false;
-    handle_.directory()->wal().WhenRoom(std::move(done));
-    return true;
-  }
-  ResumeFetch();  // of an entry that the fetcher has dropped
-  after_flush_ = std::move(done);
-  handle_.MakeDurable();
-  return true;
+bool FollowerRole::MustAwaitWrite() const {
+  if (!MayFetch()) return false;
+  return handle_.is_writing() ? !MUTANT("truncate-during-write") : handle_.MustAwaitWal();
 }
 
-bool FollowerRole::MustFlushForFetch() const {
+void FollowerRole::AfterWrite(Task done) {
+  if (!handle_.is_writing()) return handle_.directory()->wal().WhenRoom(std::move(done));
+  handle_.Run(LogHandle::Access::kWrite, [done = std::move(done)](Log*) mutable { done(); });
+}
+
+bool FollowerRole::MustFlush() const {
   // Without space, the fetcher would wait with all of its partitions.
-  return !handle_.lacks_space() && handle_.held_end() < log()->end_offset();
+  return MayFetch() && !handle_.lacks_space() && handle_.held_end() < log()->end_offset();
+}
+
+void FollowerRole::AfterFlush(Task done) {
+  QCHECK(MustFlush());
+  after_flush_ = std::move(done);
+  handle_.MakeDurable();
 }
 
 void FollowerRole::MaybeResumeFetch() {
-  if (after_flush_) MustFlushForFetch() ? handle_.MakeDurable() : ResumeFetch();
+  if (after_flush_ && MustFlush()) handle_.MakeDurable();
+  ResumeFetch();
 }
 
 void FollowerRole::HandleResponse(const FetchPartition& fetch, const LeaderResponse& response,

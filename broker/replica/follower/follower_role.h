@@ -3,8 +3,8 @@
 // FollowerRole is the side of one replica that faces its ReplicaFetcher. It says what to fetch, and
 // applies the leader's responses to the log.
 //
-//   FlushForFetch --> NextFetch --> HandleResponse --> the records are appended
-//                                                 '--> the logs diverge: the replica is Truncating
+//   NextFetch --> HandleResponse --> the records are appended --> AfterWrite --> AfterFlush
+//                               '--> the logs diverge: the replica is Truncating
 //
 // It acts only while the replica is Following. In any other state it fetches nothing and drops all
 // responses, as it drops those to a fetch of an earlier leader epoch or another offset.
@@ -49,12 +49,18 @@ class FollowerRole {
   // `partition` owns this object, and keeps the other arguments alive.
   FollowerRole(PartitionEnv* env, Partition& partition, LogHandle& handle);
 
-  // True if a write or a flush has to end before NextFetch may be called; `done` runs then. A fetch
-  // acknowledges all records below its offset, so they must be stored by the durability level.
-  bool FlushForFetch(Task done);
+  // True if a write has to end, or the WAL has to make room, before NextFetch may be called.
+  bool MustAwaitWrite() const;
+  // Runs `done` when that has happened. REQUIRES: MustAwaitWrite().
+  void AfterWrite(Task done);
+  // True if some records are not yet stored as the durability level asks.
+  bool MustFlush() const;
+  // Runs `done` when more of them may be stored. It replaces the task of an earlier call.
+  // REQUIRES: MustFlush().
+  void AfterFlush(Task done);
   // More records are durable, or no more can become so.
   void MaybeResumeFetch();
-  // Ends the wait of FlushForFetch for a flush.
+  // Ends the wait of AfterFlush.
   void ResumeFetch() {
     if (after_flush_) std::exchange(after_flush_, nullptr)();
   }
@@ -70,7 +76,7 @@ class FollowerRole {
 
  private:
   const Log* log() const { return handle_.log(); }
-  bool MustFlushForFetch() const;
+  bool MayFetch() const;
   // Returns nullopt if the response continues the log, and its records and offsets are to be taken.
   std::optional<Result> CheckResponse(const FetchPartition& fetch, const LeaderResponse& response);
   // Handles the response to a poll of the leader's log start offset (FollowerProgress::AllowPoll).
@@ -93,7 +99,7 @@ class FollowerRole {
   Partition& partition_;
   LogHandle& handle_;
   FollowerProgress progress_;
-  Task after_flush_;  // of FlushForFetch
+  Task after_flush_;  // of AfterFlush
 };
 
 }  // namespace quorate

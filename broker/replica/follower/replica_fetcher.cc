@@ -28,6 +28,10 @@ constexpr Backoff kFetchBackoff{Millis(10), Millis(100)};
 constexpr Micros kRetryStepPerPartition{4};
 // Beyond the wait of a fetch: a slow fsync and a slow round trip.
 constexpr Micros kContactSlack = Millis(1500);
+// A flush that ends within this time is not worth a fetch that acknowledges nothing.
+constexpr Micros kQuickFlush = Millis(2);
+// Beyond this, a follower that is faster than its disk would only fill the page cache.
+constexpr int64_t kMaxUnflushedBytes = 32 << 20;
 
 }  // namespace
 
@@ -61,9 +65,10 @@ void ReplicaFetcher::Remove(const TopicPartition& partition) {
   const auto entry = entries_.find(partition);
   if (entry == entries_.end()) return;
   if (MUTANT("accept-answer-after-leaving")) left_[partition] = entry->second.partition->ref();
+  EndFlush(partition, &entry->second);
   entries_.erase(entry);
   touched_.insert(partition);
-  flushing_.erase(partition);
+  disk_.blocked.erase(partition);
   ScheduleSend();
 }
 
@@ -82,15 +87,18 @@ void ReplicaFetcher::MaybeSend() {
     return;
   }
   if (in_flight_.empty() && BUGGIFY("fetcher.forget_session", 0.01)) ResetSession();
-  if (in_flight_.size() > 1 || WaitForFlushes()) return;
+  if (in_flight_.size() > 1 || WaitForDisk()) return;
   // A second request is possible only within a session.
   if (!in_flight_.empty() && session_id_ == 0) return;
-  bool urgent = false;
   TopicPartitionSet touched = in_flight_.empty() ? TopicPartitionSet() : touched_;
-  InFlight request = Collect(&urgent);
-  if (!in_flight_.empty() && !urgent) {
-    touched_ = std::move(touched);
-    return;
+  InFlight request = Collect();
+  if (!in_flight_.empty() && !request.is_urgent) {
+    if (!request.acknowledges) {
+      touched_ = std::move(touched);
+      return;
+    }
+    // The same records may be on their way already.
+    request.wants_records = !in_flight_.front().wants_records;
   }
   for (const TopicPartition& id : request.forgotten) sent_.erase(id);
   for (const auto& [id, fetch] : request.changed) sent_[id] = fetch;
@@ -101,28 +109,61 @@ void ReplicaFetcher::MaybeSend() {
   Send(std::move(request));
 }
 
-bool ReplicaFetcher::WaitForFlushes() {
+bool ReplicaFetcher::WaitForDisk() {
   for (const TopicPartition& id : touched_) {
-    const auto it = entries_.find(id);
-    if (it == entries_.end() || it->second.flushing) continue;
-    it->second.flushing = it->second.partition->follower().FlushForFetch(guard_.Wrap([this, id] {
-      flushing_.erase(id);
-      const auto entry = entries_.find(id);
-      if (entry != entries_.end()) entry->second.flushing = false;
-      touched_.insert(id);
-      ScheduleSend();
-    }));
-    if (it->second.flushing && sent_.count(id) != 0) flushing_.insert(id);
+    const auto entry = entries_.find(id);
+    if (entry != entries_.end() && !entry->second.is_blocked) CheckDisk(id, &entry->second);
   }
-  if (flushing_.empty()) {
-    flush_timer_.Cancel();
-  } else if (!flush_timer_.is_set() && env_->flush_patience > Micros(0)) {
-    flush_timer_.RunAfter(env_->flush_patience, [this] {
-      flushing_.clear();  // they leave the session until they are done
-      MaybeSend();
-    });
+  if (!disk_.blocked.empty()) {
+    if (!flush_timer_.is_set() && env_->flush_patience > Micros(0)) {
+      flush_timer_.RunAfter(env_->flush_patience, [this] {
+        disk_.blocked.clear();  // they leave the session until they are done
+        MaybeSend();
+      });
+    }
+    return true;
   }
-  return !flushing_.empty();
+  flush_timer_.Cancel();
+  const MonoTime due = disk_.flush_began + kQuickFlush;
+  if (disk_.flushing.empty() || env_->shared->loop->Now() >= due) return false;
+  flush_timer_.RunAt(due, [this] { MaybeSend(); });
+  return true;
+}
+
+void ReplicaFetcher::CheckDisk(const TopicPartition& id, Entry* entry) {
+  FollowerRole& follower = entry->partition->follower();
+  if (follower.MustAwaitWrite()) {
+    entry->is_blocked = true;
+    follower.AfterWrite(guard_.Wrap([this, id] { OnDiskProgress(id, /*has_flushed=*/false); }));
+  } else if (follower.MustFlush()) {
+    disk_.flushing.insert(id);
+    const Offset end = entry->partition->handle().log()->end_offset();
+    if (std::exchange(entry->flushing_end, end) != end)
+      disk_.flush_began = env_->shared->loop->Now();
+    entry->is_blocked = !disk_.leader_takes_durable_offset ||
+                        disk_.unflushed_bytes > kMaxUnflushedBytes ||
+                        BUGGIFY("fetcher.await_flush", 0.1);
+    follower.AfterFlush(guard_.Wrap([this, id] { OnDiskProgress(id, /*has_flushed=*/true); }));
+  } else {
+    EndFlush(id, entry);
+  }
+  if (entry->is_blocked && sent_.contains(id)) disk_.blocked.insert(id);
+}
+
+void ReplicaFetcher::OnDiskProgress(const TopicPartition& id, bool has_flushed) {
+  const auto entry = entries_.find(id);
+  if (entry == entries_.end()) return;
+  if (has_flushed) EndFlush(id, &entry->second);
+  disk_.blocked.erase(id);
+  touched_.insert(id);
+  entry->second.is_blocked = false;
+  ScheduleSend();
+}
+
+void ReplicaFetcher::EndFlush(const TopicPartition& id, Entry* entry) {
+  disk_.flushing.erase(id);
+  disk_.unflushed_bytes -= std::exchange(entry->unflushed_bytes, 0);
+  QCHECK_GE(disk_.unflushed_bytes, 0);
 }
 
 int32_t ReplicaFetcher::BytesFor(const TopicPartition& id, Entry* entry) {
@@ -142,7 +183,7 @@ int32_t ReplicaFetcher::BytesFor(const TopicPartition& id, Entry* entry) {
   return 0;
 }
 
-ReplicaFetcher::InFlight ReplicaFetcher::Collect(bool* urgent) {
+ReplicaFetcher::InFlight ReplicaFetcher::Collect() {
   InFlight request;
   const MonoTime now = env_->shared->loop->Now();
   std::optional<MonoTime> retry;
@@ -150,7 +191,7 @@ ReplicaFetcher::InFlight ReplicaFetcher::Collect(bool* urgent) {
     const auto entry = entries_.find(id);
     const auto sent = sent_.find(id);
     std::optional<FetchPartition> fetch;
-    if (entry != entries_.end() && !entry->second.flushing) {
+    if (entry != entries_.end() && !entry->second.is_blocked) {
       if (entry->second.retry_at > now) {
         touched_.insert(id);
         retry = std::min(retry.value_or(entry->second.retry_at), entry->second.retry_at);
@@ -166,7 +207,10 @@ ReplicaFetcher::InFlight ReplicaFetcher::Collect(bool* urgent) {
     if (BUGGIFY("fetcher.ask_for_one_byte", 0.05)) fetch->max_bytes = 1;
     if (sent != sent_.end() && sent->second == *fetch) continue;
     if (sent == sent_.end() || sent->second.current_leader_epoch != fetch->current_leader_epoch) {
-      *urgent = true;
+      request.is_urgent = true;
+    } else if (sent->second.durable_offset != kNoOffset &&
+               sent->second.durable_offset != fetch->durable_offset) {
+      request.acknowledges = true;
     }
     request.changed.insert(request.changed.end(), {id, *fetch});
   }
@@ -185,8 +229,8 @@ void ReplicaFetcher::Send(InFlight request) {
   message.max_wait_ms =
       wait ? static_cast<int32_t>(std::chrono::duration_cast<Millis>(env_->wait_max).count()) : 0;
   if (BUGGIFY("fetcher.wait_1ms", 0.05)) message.max_wait_ms = std::min(message.max_wait_ms, 1);
-  message.min_bytes = 1;
-  message.max_bytes = env_->response_max_bytes;
+  message.min_bytes = request.wants_records ? 1 : 0;
+  message.max_bytes = request.wants_records ? env_->response_max_bytes : 0;
   message.session_id = session_id_;
   message.session_epoch = session_epoch_;
   const Requests& named = request.full ? sent_ : request.changed;
@@ -250,6 +294,7 @@ void ReplicaFetcher::Disconnect() {
   connecting_ = false;
   connection_.reset();
   in_flight_.clear();
+  disk_.leader_takes_durable_offset = false;
   contact_.Lose();
   ResetSession();
 }
@@ -276,7 +321,7 @@ void ReplicaFetcher::ResetSession() {
   session_epoch_ = 0;
   sent_.clear();
   answered_.clear();
-  flushing_.clear();
+  disk_.blocked.clear();
   for (const auto& [id, entry] : entries_) touched_.insert(id);
   for (InFlight& request : in_flight_) request.void_session = true;
 }
@@ -310,6 +355,7 @@ void ReplicaFetcher::HandleAnswers(const InFlight& request, const FetchResponse&
     }
     return;
   }
+  disk_.leader_takes_durable_offset = response.takes_durable_offset;
   if (request.full) {
     answered_.clear();
     session_id_ = response.session_id;
@@ -349,6 +395,8 @@ void ReplicaFetcher::HandleAnswer(const TopicPartition& id, const LeaderResponse
   Partition* const partition = entry->second.partition;
   touched_.insert(id);
   if (BUGGIFY("fetcher.drop_answer", 0.005)) return Delay(id, &entry->second);
+  entry->second.unflushed_bytes += std::ssize(answer.records);
+  disk_.unflushed_bytes += std::ssize(answer.records);
   partition->follower().HandleResponse(
       asked->second, answer,
       guard_.Wrap([this, id, was_ok = answer.status.ok()](FollowerRole::Result result) {

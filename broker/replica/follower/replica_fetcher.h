@@ -6,10 +6,13 @@
 //   send fetch -> (leader parks it) -> answer -> append -> flush where the level asks for it -+
 //       ^-------------------------------------------------------------------------------------+
 //
-// The next fetch is sent as soon as the records of the last one are stored: it acknowledges them. A
-// partition that joins, or whose epoch changes, while a fetch is parked is sent at once in a second
-// one, which makes the leader answer the first. Requests and answers have only the partitions that
-// changed.
+// The next fetch is sent as soon as the records of the last one are stored: it acknowledges them.
+// If their flush takes longer than a moment, fetches go on beside it, and acknowledge only up to
+// their durable offset.
+//
+// A partition that joins, whose epoch changes, or whose flush ends while a fetch is parked is sent
+// at once in a second one, which makes the leader answer the first. Requests and answers have only
+// the partitions that changed.
 //
 // For each partition, an answer is compared with its request; an answer that does not fit the
 // partition's present state is dropped (scenarios A11, A12).
@@ -22,10 +25,10 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <vector>
 
 #include "absl/container/btree_map.h"
+#include "absl/container/flat_hash_set.h"
 #include "absl/status/statusor.h"
 #include "base/clock.h"
 #include "base/guard.h"
@@ -72,9 +75,11 @@ class ReplicaFetcher {
  private:
   struct Entry {
     Partition* partition = nullptr;
-    int64_t failures = 0;  // in a row
-    MonoTime retry_at;     // not fetched before
-    bool flushing = false;
+    int64_t failures = 0;             // in a row
+    MonoTime retry_at;                // not fetched before
+    bool is_blocked = false;          // it cannot be fetched before a write or a flush has ended
+    Offset flushing_end = kNoOffset;  // its log end when it last waited for a flush
+    int64_t unflushed_bytes = 0;      // received since its last flush ended
     // A throttled partition waits for its turn, pays for one portion, and gets back what the answer
     // did not bring.
     bool waits_for_turn = false;
@@ -87,7 +92,20 @@ class ReplicaFetcher {
     Requests changed;
     std::vector<TopicPartition> forgotten;
     bool full = false;
+    bool is_urgent = false;     // it must not wait for the answer to the one before
+    bool acknowledges = false;  // records that were being flushed at the one before; likewise
+    bool wants_records = true;
     bool void_session = false;  // the session was reset since
+  };
+
+  // The partitions whose records are not stored yet.
+  struct Disk {
+    // Of the session; the next fetch waits for them.
+    absl::flat_hash_set<TopicPartition> blocked;
+    absl::flat_hash_set<TopicPartition> flushing;
+    int64_t unflushed_bytes = 0;  // of all entries
+    MonoTime flush_began;         // the newest one
+    bool leader_takes_durable_offset = false;
   };
 
   void ScheduleSend();
@@ -97,12 +115,16 @@ class ReplicaFetcher {
   // The connection failed, or its bytes were invalid.
   void OnDisconnected(const absl::Status& why);
   void RetryConnectLater();
-  // Starts flushes of touched partitions; true if a flush of a partition in the session is running.
-  bool WaitForFlushes();
+  // True if the next fetch has to wait for a write or a flush of a partition in the session.
+  bool WaitForDisk();
+  // Starts the flush of a touched partition, and finds out whether it is blocked.
+  void CheckDisk(const TopicPartition& id, Entry* entry);
+  void OnDiskProgress(const TopicPartition& id, bool has_flushed);
+  void EndFlush(const TopicPartition& id, Entry* entry);
   // What may be fetched of the partition now; 0: it has to wait for its throttle.
   int32_t BytesFor(const TopicPartition& id, Entry* entry);
-  // The changes for the next request. `urgent`: it must not wait for the answer to the present one.
-  InFlight Collect(bool* urgent);
+  // The changes for the next request.
+  InFlight Collect();
   void Send(InFlight request);
   void ResetSession();
   void OnResponse(const absl::StatusOr<kafka::FetchResponse>& response);
@@ -125,8 +147,8 @@ class ReplicaFetcher {
   LeaderContact contact_;
 
   std::map<TopicPartition, Entry> entries_;
-  TopicPartitionSet touched_;          // whose next fetch may differ from the last one
-  std::set<TopicPartition> flushing_;  // of the session; the next fetch waits for them
+  TopicPartitionSet touched_;  // whose next fetch may differ from the last one
+  Disk disk_;
   int32_t session_id_ = 0;
   int32_t session_epoch_ = 0;  // of the next request; 0: a full one
   bool sessionless_ = false;   // the leader gave no session

@@ -111,9 +111,12 @@ void LeaderRole::OnFetch(const FetchSpec& spec, const FetchPartition& fetch) {
   env_->loop->AssertOnLoop();
   QCHECK(leads());
   QCHECK_LE(fetch.fetch_offset, log_end());
+  const bool is_flushing = fetch.durable_offset >= Offset(0) && !MUTANT("ack-by-fetch-offset");
+  const Offset held_end =
+      is_flushing ? std::min(fetch.durable_offset, fetch.fetch_offset) : fetch.fetch_offset;
   const FetchVerdict verdict =
-      progress().RecordFetch(spec.replica, spec.replica_epoch, fetch.fetch_offset, log_end(),
-                             env_->loop->Now(), env_->brokers);
+      progress().RecordFetch(spec.replica, spec.replica_epoch, fetch.fetch_offset, held_end,
+                             log_end(), env_->loop->Now(), env_->brokers);
   if (verdict != FetchVerdict::kAccepted) return;
   role().log_starts[spec.replica] = fetch.log_start_offset;
   CompleteTrims();

@@ -74,8 +74,7 @@ class LeaderRole final : private IsrProposals::Owner {
 
   // --- The high watermark ---
 
-  // A follower has all records below fetch.fetch_offset. REQUIRES: leads(), and the logs do not
-  // diverge.
+  // Takes a follower's position from its fetch. REQUIRES: leads(), and the logs do not diverge.
   void OnFetch(const FetchSpec& spec, const FetchPartition& fetch);
   // As LeaderState::ForgetFetch. REQUIRES: leads().
   void ForgetFetch(NodeId replica) { progress().ForgetFetch(replica); }

@@ -1,6 +1,7 @@
 #include "broker/replica/leader/leader_state.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/check.h"
 #include "base/fault_point.h"
@@ -67,8 +68,7 @@ void LeaderState::Update(const PartitionState& state, MonoTime now) {
     // comes after this.
     if (!InIsr(replica.id) || Contains(state.isr, replica.id)) continue;
     replica.caught_up = MonoTime();
-    replica.end = kNoOffset;
-    replica.leader_end_then = kNoOffset;
+    replica.ForgetFetches();
   }
   partition_epoch_ = state.partition_epoch;
   leader_recovering_ = state.leader_recovering;
@@ -90,7 +90,9 @@ const LeaderState::Replica* LeaderState::Find(NodeId id) const {
 }
 
 FetchVerdict LeaderState::RecordFetch(NodeId id, BrokerEpoch epoch, Offset fetch_offset,
-                                      Offset leader_end, MonoTime now, BrokerLookup brokers) {
+                                      Offset held_end, Offset leader_end, MonoTime now,
+                                      BrokerLookup brokers) {
+  QCHECK_LE(held_end, fetch_offset);
   Replica* replica = Find(id);
   if (replica == nullptr) return FetchVerdict::kNotAReplica;
   if (epoch < replica->epoch || epoch < brokers(id).epoch) return FetchVerdict::kStaleBrokerEpoch;
@@ -98,18 +100,26 @@ FetchVerdict LeaderState::RecordFetch(NodeId id, BrokerEpoch epoch, Offset fetch
     // Another incarnation: what the last one held says nothing of this one.
     const bool first = replica->epoch == kNoBrokerEpoch;
     replica->epoch = epoch;
-    replica->end = kNoOffset;
-    replica->leader_end_then = kNoOffset;
+    replica->ForgetFetches();
     if (!first) replica->caught_up = MonoTime();
   }
   // A fetch beyond our end is about to be told where it diverges; it holds no more than we do.
   if (fetch_offset > leader_end) return FetchVerdict::kAccepted;
+  std::optional<Received> received;
   if (fetch_offset >= leader_end) {
-    replica->caught_up = now;
+    received = {leader_end, now};
   } else if (replica->leader_end_then != kNoOffset && fetch_offset >= replica->leader_end_then) {
-    replica->caught_up = std::max(replica->caught_up, replica->last_fetch);
+    received = {replica->leader_end_then, replica->last_fetch};
   }
-  replica->end = fetch_offset;
+  // The oldest one is kept, because under steady load the newest is never held yet.
+  for (const std::optional<Received>& one : {std::exchange(replica->flushing, {}), received}) {
+    if (one.has_value() && held_end >= one->end) {
+      replica->caught_up = std::max(replica->caught_up, one->time);
+    } else if (!replica->flushing.has_value()) {
+      replica->flushing = one;
+    }
+  }
+  replica->end = held_end;
   replica->last_fetch = now;
   replica->leader_end_then = leader_end;
   return FetchVerdict::kAccepted;
@@ -119,7 +129,7 @@ void LeaderState::ForgetFetch(NodeId id) {
   QCHECK(!InMaximalIsr(id));
   Replica* const replica = Find(id);
   if (replica == nullptr) return;
-  replica->end = replica->leader_end_then = kNoOffset;
+  replica->ForgetFetches();
   replica->caught_up = MonoTime();
 }
 

@@ -63,8 +63,9 @@ class LeaderState {
   // the committed one, except for the replicas. A newer one ends the pending proposal.
   void Update(const PartitionState& state, MonoTime now);
 
-  // A follower has all records below `fetch_offset`. `leader_end`: this leader's log end now.
-  FetchVerdict RecordFetch(NodeId replica, BrokerEpoch epoch, Offset fetch_offset,
+  // A follower has received all records below `fetch_offset`, and holds those below `held_end`.
+  // `leader_end`: this leader's log end now.
+  FetchVerdict RecordFetch(NodeId replica, BrokerEpoch epoch, Offset fetch_offset, Offset held_end,
                            Offset leader_end, MonoTime now, BrokerLookup brokers);
 
   // The follower is told to discard its log, so its last fetch no longer counts.
@@ -127,8 +128,18 @@ class LeaderState {
   bool has_epochs_to_report() const { return tail_.epochs_to_report() > 0; }
 
  private:
+  // The records below `end` include all that the leader had at `time`.
+  struct Received {
+    Offset end;
+    MonoTime time;
+  };
   // A remote replica.
   struct Replica {
+    void ForgetFetches() {
+      end = leader_end_then = kNoOffset;
+      flushing.reset();
+    }
+
     NodeId id = kNoNode;
     Uuid directory;                      // of its log; zero: not known
     BrokerEpoch epoch = kNoBrokerEpoch;  // of its last fetch
@@ -136,6 +147,7 @@ class LeaderState {
     MonoTime caught_up;                  // last time it had all records of the leader; zero: never
     MonoTime last_fetch;
     Offset leader_end_then = kNoOffset;  // the leader's log end at its last fetch
+    std::optional<Received> flushing;    // becomes `caught_up` once it holds these records
   };
 
   Replica* Find(NodeId id);

@@ -45,9 +45,10 @@ class LeaderStateTest : public ::testing::Test {
     for (const int replica : {2, 3}) Fetch(state, replica, offset, end);
     return Advance(state, end, end);
   }
-  FetchVerdict Fetch(LeaderState& state, int replica, int64_t offset, int64_t end) {
+  FetchVerdict Fetch(LeaderState& state, int replica, int64_t offset, int64_t end,
+                     int64_t flushing = 0) {
     return state.RecordFetch(NodeId(replica), brokers_[NodeId(replica)].epoch, Offset(offset),
-                             Offset(end), now_, lookup_);
+                             Offset(offset - flushing), Offset(end), now_, lookup_);
   }
   bool Advance(LeaderState& state, int64_t own, int64_t end, int min_isr = 1) {
     return state.AdvanceHighWatermark(Offset(own), Offset(end), min_isr, now_, lookup_);
@@ -256,7 +257,8 @@ TEST_F(LeaderStateTest, B4AFencedReplicaDoesNotJoin) {
 
 TEST_F(LeaderStateTest, B5AFetchOfAnOlderIncarnationIsRefused) {
   LeaderState state = Make();
-  EXPECT_EQ(state.RecordFetch(NodeId(2), BrokerEpoch(19), Offset(110), Offset(110), now_, lookup_),
+  EXPECT_EQ(state.RecordFetch(NodeId(2), BrokerEpoch(19), Offset(110), Offset(110), Offset(110),
+                              now_, lookup_),
             FetchVerdict::kStaleBrokerEpoch);
   EXPECT_EQ(state.ReplicaEnd(NodeId(2)), kNoOffset);
 }
@@ -264,25 +266,55 @@ TEST_F(LeaderStateTest, B5AFetchOfAnOlderIncarnationIsRefused) {
 TEST_F(LeaderStateTest, B5ANewIncarnationStartsFromWhatItReports) {
   LeaderState state = Make();
   Fetch(state, 2, 110, 110);
-  EXPECT_EQ(state.RecordFetch(NodeId(2), BrokerEpoch(77), Offset(0), Offset(110), now_, lookup_),
+  EXPECT_EQ(state.RecordFetch(NodeId(2), BrokerEpoch(77), Offset(0), Offset(0), Offset(110), now_,
+                              lookup_),
             FetchVerdict::kAccepted);
   EXPECT_EQ(state.ReplicaEnd(NodeId(2)), Offset(0));
-  EXPECT_EQ(state.RecordFetch(NodeId(2), BrokerEpoch(20), Offset(110), Offset(110), now_, lookup_),
+  EXPECT_EQ(state.RecordFetch(NodeId(2), BrokerEpoch(20), Offset(110), Offset(110), Offset(110),
+                              now_, lookup_),
             FetchVerdict::kStaleBrokerEpoch);
 }
 
 TEST_F(LeaderStateTest, AnIncarnationTheImageDoesNotKnowYetDoesNotJoin) {
   image_.isr = Replicas({1, 2});
   LeaderState state = Make();
-  state.RecordFetch(NodeId(3), BrokerEpoch(99), Offset(110), Offset(110), now_, lookup_);
+  state.RecordFetch(NodeId(3), BrokerEpoch(99), Offset(110), Offset(110), Offset(110), now_,
+                    lookup_);
   EXPECT_FALSE(state.MaybePropose(Offset(110), now_, lookup_).has_value());
   brokers_[NodeId(3)].epoch = BrokerEpoch(99);
   EXPECT_TRUE(state.MaybePropose(Offset(110), now_, lookup_).has_value());
 }
 
+TEST_F(LeaderStateTest, B19OnlyDurableRecordsCommitOrLetAReplicaJoin) {
+  image_.isr = Replicas({1, 2});
+  LeaderState state = Make();
+  Fetch(state, 2, 110, 110, /*flushing=*/5);
+  Fetch(state, 3, 110, 110, /*flushing=*/8);
+  Advance(state, 110, 110);
+  EXPECT_EQ(state.high_watermark(), Offset(105));
+  EXPECT_FALSE(state.MaybePropose(Offset(110), now_, lookup_).has_value());
+  Fetch(state, 3, 110, 110);
+  EXPECT_TRUE(state.MaybePropose(Offset(110), now_, lookup_).has_value());
+}
+
+TEST_F(LeaderStateTest, B19AFollowerThatIsAlwaysFlushingStaysInSyncUnlessItsDiskStalls) {
+  LeaderState state = Make();
+  int64_t end = 100;
+  for (const MonoTime until = now_ + kLag + kLag / 2; now_ < until; now_ = now_ + kLag / 30) {
+    end += 10;
+    Fetch(state, 2, end, end, /*flushing=*/35);
+    Fetch(state, 3, end, end, /*flushing=*/end - 100);
+  }
+  const std::optional<IsrProposal> proposal = state.MaybePropose(Offset(end), now_, lookup_);
+  ASSERT_TRUE(proposal.has_value());
+  ASSERT_EQ(proposal->isr.size(), 2U);
+  EXPECT_EQ(proposal->isr.back().broker, NodeId(2));
+}
+
 TEST_F(LeaderStateTest, AFetchOfABrokerThatIsNoReplicaIsRefused) {
   LeaderState state = Make();
-  EXPECT_EQ(state.RecordFetch(NodeId(9), BrokerEpoch(1), Offset(110), Offset(110), now_, lookup_),
+  EXPECT_EQ(state.RecordFetch(NodeId(9), BrokerEpoch(1), Offset(110), Offset(110), Offset(110),
+                              now_, lookup_),
             FetchVerdict::kNotAReplica);
 }
 

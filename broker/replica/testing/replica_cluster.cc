@@ -25,6 +25,7 @@ class ReplicaServer {
  public:
   ReplicaServer(ReplicaCluster::Broker* broker, EventLoop* loop)
       : replicas_(broker->replicas.get()),
+        takes_durable_offset_(&broker->takes_durable_offset),
         sessions_(&loop->clock(), broker->random.get()),
         listener_(*broker->network->Listen(
             Endpoint{"", 9094}, [this](std::unique_ptr<Connection> stream) {
@@ -80,6 +81,7 @@ class ReplicaServer {
         fetch.fetch_offset = Offset(wire.fetch_offset);
         fetch.last_fetched_epoch = LeaderEpoch(wire.last_fetched_epoch);
         fetch.log_start_offset = Offset(wire.log_start_offset);
+        fetch.durable_offset = Offset(wire.durable_offset);
         fetch.max_bytes = wire.partition_max_bytes;
         fetch.high_watermark = Offset(wire.high_watermark);
         fetch.wants_producers = wire.wants_producers;
@@ -117,6 +119,7 @@ class ReplicaServer {
       kafka::FetchResponse response;
       response.error_code = static_cast<int16_t>(kafka::ErrorFor(context->error));
       response.session_id = context->session_id;
+      response.takes_durable_offset = *takes_durable_offset_;
       for (FetchPartitionResult& from : result.partitions) {
         auto& topic = response.responses.emplace_back();
         topic.topic_id = from.partition.topic_id;
@@ -148,6 +151,7 @@ class ReplicaServer {
   }
 
   ReplicaManager* const replicas_;
+  const bool* const takes_durable_offset_;
   FetchSessionCache sessions_;
   uint64_t last_connection_ = 0;
   std::map<uint64_t, std::unique_ptr<Peer>> peers_;

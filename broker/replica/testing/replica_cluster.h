@@ -43,7 +43,8 @@ class ReplicaCluster {
     int64_t request_memory_bytes = INT64_MAX;
     std::map<std::string, TestPool> writer_threads;
     std::map<std::string, DiskWriter> writers;
-    bool deaf = false;  // does not hear of new images
+    bool takes_durable_offset = true;  // unlike a broker of 0.3.0
+    bool deaf = false;                 // does not hear of new images
     BrokerEpoch previous_epoch = kNoBrokerEpoch;
     std::vector<std::string> failed_directories;
     int32_t needed_level = 0;  // that it asked for
