@@ -30,6 +30,8 @@ constexpr Micros kRetryStepPerPartition{4};
 constexpr Micros kContactSlack = Millis(1500);
 // A flush that ends within this time is not worth a fetch that acknowledges nothing.
 constexpr Micros kQuickFlush = Millis(2);
+// The least that a fetch waits at the leader during a flush.
+constexpr Micros kWaitWhileFlushing = Millis(10);
 // Beyond this, a follower that is faster than its disk would only fill the page cache.
 constexpr int64_t kMaxUnflushedBytes = 32 << 20;
 
@@ -140,7 +142,8 @@ void ReplicaFetcher::CheckDisk(const TopicPartition& id, Entry* entry) {
     const Offset end = entry->partition->handle().log()->end_offset();
     if (std::exchange(entry->flushing_end, end) != end)
       disk_.flush_began = env_->shared->loop->Now();
-    entry->is_blocked = !disk_.leader_takes_durable_offset ||
+    // Without a session, no second fetch could acknowledge the flush.
+    entry->is_blocked = !disk_.leader_takes_durable_offset || sessionless_ ||
                         disk_.unflushed_bytes > kMaxUnflushedBytes ||
                         BUGGIFY("fetcher.await_flush", 0.1);
     follower.AfterFlush(guard_.Wrap([this, id] { OnDiskProgress(id, /*has_flushed=*/true); }));
@@ -226,8 +229,12 @@ void ReplicaFetcher::Send(InFlight request) {
   message.replica_state.replica_epoch = env_->epoch.value();
   // The answer to the first request of a session comes at once: it brings the session's id.
   const bool wait = !request.full || sessionless_;
-  message.max_wait_ms =
-      wait ? static_cast<int32_t>(std::chrono::duration_cast<Millis>(env_->wait_max).count()) : 0;
+  Micros max_wait = wait ? env_->wait_max : Micros(0);
+  if (!disk_.flushing.empty()) {  // The leader may not read a second fetch before this one ends.
+    const Micros flushing_for = env_->shared->loop->Now() - disk_.flush_began;
+    max_wait = std::min(max_wait, std::max(flushing_for, kWaitWhileFlushing));
+  }
+  message.max_wait_ms = static_cast<int32_t>(std::chrono::duration_cast<Millis>(max_wait).count());
   if (BUGGIFY("fetcher.wait_1ms", 0.05)) message.max_wait_ms = std::min(message.max_wait_ms, 1);
   message.min_bytes = request.wants_records ? 1 : 0;
   message.max_bytes = request.wants_records ? env_->response_max_bytes : 0;
