@@ -33,7 +33,14 @@ class Reader:
     """Describes a cluster's contents in the lines of format-N.txt."""
 
     def __init__(self, address):
-        self.address, self.admin = address, AdminClient({"bootstrap.servers": address})
+        self.address = address
+
+    def ask(self, call, *arguments):
+        """Each attempt has a new client, because one keeps a group's coordinator after it moves."""
+        def attempt():
+            admin = AdminClient({"bootstrap.servers": self.address})
+            return results(call(admin, *arguments))
+        return retried(attempt)
 
     def lines(self, command):
         return run([BINARY, *command.split(), "--bootstrap-server", self.address]).split(b"\n")[:-1]
@@ -43,8 +50,8 @@ class Reader:
                           "".join(f" --property print.{field}=true" for field in fields))
 
     def offsets(self, group):
-        found = retried(lambda: results(
-            self.admin.list_consumer_group_offsets([ConsumerGroupTopicPartitions(group)])))
+        found = self.ask(AdminClient.list_consumer_group_offsets,
+                         [ConsumerGroupTopicPartitions(group)])
         return sorted((one.partition, one.offset) for one in found[group].topic_partitions)
 
     def found(self, command, pattern, line):
@@ -71,7 +78,7 @@ class Reader:
             yield from self.found("config list", "31536000000", "default retention {}")
         if number >= 4:
             yield from self.found("quota list -o json", "7654321", "quota {}")
-            groups = retried(lambda: results(self.admin.describe_consumer_groups(["modern"])))
+            groups = self.ask(AdminClient.describe_consumer_groups, ["modern"])
             yield f"group modern: {groups['modern'].type} {self.offsets('modern')}"
         if number >= 5:
             yield from self.schemas()
