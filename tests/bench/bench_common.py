@@ -2,7 +2,9 @@
 
 import argparse
 import contextlib
+import functools
 import json
+import mmap
 import os
 import pathlib
 import socket
@@ -90,43 +92,20 @@ def run_json(argv, timeout=180, cpus=None):
     return json.loads(done.stdout.strip().splitlines()[-1])
 
 
-class FilledPageCache:
-    """Fills free memory with clean page cache, as on a machine that has run for a while.
+@functools.cache
+def warm_memory() -> mmap.mmap:
+    """Touches a quarter of the memory once, as on a machine that has run for a while.
 
-    A virtual machine gives memory that stays free back to its host and gets each page again by a
-    fault when it is next written: 2-3 CPU-s/GB, many times the copy itself, and charged to whichever
-    broker happens to write. With the cache full, new pages come from evicted ones on both sides.
+    A virtual machine gives large free blocks back to its host, and gets each page again by a fault
+    when it is next written: 2-4 CPU-s/GB, many times the copy itself, and charged to whichever
+    broker happens to write. So the process keeps one page of each megabyte, and frees the others,
+    which Linux then hands out first.
     """
-
-    _KEEP_FREE_MB = 400
-    _STEP = 8 << 20
-
-    def __init__(self):
-        # A hole: reading it makes pages and no disk traffic.
-        self._file = tempfile.TemporaryFile()
-        self._size = os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES")
-        os.truncate(self._file.fileno(), self._size)
-        self._at = 0
-
-    def fill(self):
-        """Reads on, where it stopped last time, until little memory is free."""
-        buffer = bytearray(self._STEP)
-        for _ in range(self._size // self._STEP):
-            if _free_mb() < self._KEEP_FREE_MB:
-                return
-            os.preadv(self._file.fileno(), [buffer], self._at)
-            self._at = (self._at + self._STEP) % self._size
-
-    def close(self):
-        """Gives the memory back."""
-        self._file.close()
-
-
-def _free_mb():
-    for line in pathlib.Path("/proc/meminfo").read_text().splitlines():
-        if line.startswith("MemFree:"):
-            return int(line.split()[1]) >> 10
-    raise OSError("/proc/meminfo names no MemFree")
+    step, size = 1 << 20, os.sysconf("SC_PHYS_PAGES") // 4 * mmap.PAGESIZE
+    memory = mmap.mmap(-1, size, flags=mmap.MAP_PRIVATE | mmap.MAP_POPULATE)
+    for begin in range(0, size - step, step):
+        memory.madvise(mmap.MADV_DONTNEED, begin + mmap.PAGESIZE, step - mmap.PAGESIZE)
+    return memory
 
 
 # The noise sentinel: how fast two things that do not involve any server are just now.
