@@ -35,6 +35,9 @@ ClientProperties ConsumerPropertiesFor(const ConsumeOptions& options,
       {"enable.auto.offset.store", "false"},  // A record counts once it is written.
       {"enable.partition.eof", "true"},
       {"check.crcs", "true"},  // as in Kafka's console consumer
+      // librdkafka stops fetching for a second once its queue is full, so it must last that long.
+      {"queued.min.messages", "500000"},
+      {"queued.max.messages.kbytes", "262144"},
       {"auto.offset.reset",
        options.from_beginning || options.offset == "earliest" ? "earliest" : "latest"}};
   if (!options.isolation.empty()) properties["isolation.level"] = options.isolation;

@@ -241,11 +241,16 @@ absl::Status Producing::ReadAll() {
   LineReader lines(STDIN_FILENO, encoder_.has_schema() ? LineReader::Content::kText
                                                        : LineReader::Content::kBytes);
   std::string line;
+  SteadyClock::time_point next_poll;
   while (!Interrupted()) {
     Q_ASSIGN_OR_RETURN(const LineReader::Found found, lines.Next(kPollMs, &line));
-    WatchRetries();
-    producer_->Poll(0);
-    MaybeExplainFirstFailure();
+    // Each poll contends with librdkafka's threads for its queue.
+    if (const auto now = SteadyClock::now(); now >= next_poll) {
+      next_poll = now + Millis(1);
+      WatchRetries();
+      producer_->Poll(0);
+      MaybeExplainFirstFailure();
+    }
     if (found == LineReader::Found::kEnd) break;
     if (found == LineReader::Found::kNothingYet) continue;
     ++lines_;
