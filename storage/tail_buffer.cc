@@ -62,6 +62,11 @@ class TailBuffer::Reader final : public File, private FilePages {
   std::shared_ptr<const File> Opened() const override { return file_->Opened(); }
 
  private:
+  static std::span<const Extent> Overlapping(std::span<const Extent> extents, int64_t begin,
+                                             int64_t end) {
+    const auto first = std::ranges::upper_bound(extents, begin, {}, &Extent::end);
+    return {first, std::ranges::lower_bound(first, extents.end(), end, {}, &Extent::position)};
+  }
   // Fills the part of `out` that lies in the tail, and ends `length` with it. Returns the length of
   // the part before it.
   size_t CopyTail(int64_t offset, char* out, size_t* length) const {
@@ -71,11 +76,10 @@ class TailBuffer::Reader final : public File, private FilePages {
     const int64_t end =
         std::clamp(extents.back().end(), offset, offset + static_cast<int64_t>(*length));
     *length = static_cast<size_t>(end - offset);
-    for (auto it = std::ranges::upper_bound(extents, offset, {}, &Extent::end);
-         it != extents.end() && it->position < end; ++it) {
-      const int64_t from = std::max(offset, it->position);
-      it->bytes.view().copy(out + (from - offset), static_cast<size_t>(end - from),
-                            static_cast<size_t>(from - it->position));
+    for (const Extent& extent : Overlapping(extents, offset, end)) {
+      const int64_t from = std::max(offset, extent.position);
+      extent.bytes.view().copy(out + (from - offset), static_cast<size_t>(end - from),
+                               static_cast<size_t>(from - extent.position));
     }
     return static_cast<size_t>(std::clamp(extents.front().position, offset, end) - offset);
   }
@@ -100,12 +104,12 @@ class TailBuffer::Reader final : public File, private FilePages {
     const MutexLock lock(&tail_->mu_);
     const std::vector<Extent>& extents = tail_->extents_;
     if (tail_->file_ != file_ || offset < extents.front().position) return;
-    for (auto it = std::ranges::upper_bound(extents, offset, {}, &Extent::end);
-         it != extents.end() && it->position < offset + length && max_pieces-- > 0; ++it) {
-      const int64_t from = std::max(offset, it->position);
-      const int64_t to = std::min(offset + length, it->end());
-      pieces->push_back(it->bytes.Slice(static_cast<size_t>(from - it->position),
-                                        static_cast<size_t>(to - from)));
+    for (const Extent& extent : Overlapping(extents, offset, offset + length)) {
+      if (max_pieces-- == 0) break;
+      const int64_t from = std::max(offset, extent.position);
+      const int64_t to = std::min(offset + length, extent.end());
+      pieces->push_back(extent.bytes.Slice(static_cast<size_t>(from - extent.position),
+                                           static_cast<size_t>(to - from)));
     }
   }
 

@@ -199,13 +199,11 @@ void CoordinatorLog::Append(PartitionIndex partition, CoordinatorWrite write, Ap
                             AppendEnd done) {
   QCHECK_EQ(write.records.empty(), write.marker.has_value());
   const auto it = tenures_.find(partition);
-  const absl::Status refused = kafka::KafkaStatus(KafkaError::kNotCoordinator);
-  if (it == tenures_.end() || !it->second.serving) {
-    if (done) done(refused);
-    return;
-  }
-  if (write.expected_epoch != kNoLeaderEpoch && write.expected_epoch != it->second.epoch) {
-    settle(refused);
+  const bool serves = it != tenures_.end() && it->second.serving;
+  if (!serves ||
+      (write.expected_epoch != kNoLeaderEpoch && write.expected_epoch != it->second.epoch)) {
+    const absl::Status refused = kafka::KafkaStatus(KafkaError::kNotCoordinator);
+    if (serves) settle(refused);
     if (done) done(refused);
     return;
   }

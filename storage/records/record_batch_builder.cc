@@ -70,25 +70,26 @@ std::string RecordBatchBuilder::Build() {
   std::string payload = options_.codec == CompressionCodec::kNone
                             ? std::move(records_)
                             : Compress(options_.codec, records_);
-  std::string covered;  // from the attributes on
-  AppendBe16(&covered, static_cast<int16_t>(AttributesOf(options_)));
-  AppendBe32(&covered, next_delta_ - 1);
-  AppendBe64(&covered, base_timestamp_);
-  AppendBe64(&covered, max_timestamp_);
-  AppendBe64(&covered, options_.producer_id.value());
-  AppendBe16(&covered, options_.producer_epoch.value());
-  AppendBe32(&covered, options_.base_sequence);
-  AppendBe32(&covered, count_);
-  covered += payload;
-
   std::string batch;
   batch.reserve(kBatchHeaderBytes + payload.size());
   AppendBe64(&batch, options_.base_offset.value());
-  AppendBe32(&batch, static_cast<int32_t>(covered.size() + 9));  // epoch, magic, CRC precede
+  // The length counts the bytes behind its own field.
+  AppendBe32(&batch, static_cast<int32_t>(kBatchHeaderBytes - 12 + payload.size()));
   AppendBe32(&batch, options_.leader_epoch.value());
   batch.push_back(kBatchMagic);
-  AppendBe32(&batch, static_cast<int32_t>(Crc32c(covered)));
-  batch += covered;
+  const size_t crc_at = batch.size();
+  AppendBe32(&batch, 0);
+  AppendBe16(&batch, static_cast<int16_t>(AttributesOf(options_)));
+  AppendBe32(&batch, next_delta_ - 1);
+  AppendBe64(&batch, base_timestamp_);
+  AppendBe64(&batch, max_timestamp_);
+  AppendBe64(&batch, options_.producer_id.value());
+  AppendBe16(&batch, options_.producer_epoch.value());
+  AppendBe32(&batch, options_.base_sequence);
+  AppendBe32(&batch, count_);
+  batch += payload;
+  StoreBe32(&batch[crc_at],
+            static_cast<int32_t>(Crc32c(std::string_view(batch).substr(crc_at + 4))));
 
   records_.clear();
   count_ = 0;
