@@ -104,6 +104,19 @@ TEST_F(AcksTest, AFollowerFetchesWhileItFlushesIfItsLeaderKnowsOfThat) {
   }
 }
 
+TEST_F(AcksTest, AFlushIsAcknowledgedSoonEvenIfTheLeaderReadsOneFetchAtATime) {
+  const TopicPartition id = cluster_.MakeTopic("t", {1, 2});
+  cluster_.Run();
+  cluster_.broker(1).reads_ahead = false;
+  cluster_.broker(2).pool->hold = true;
+  const auto produced = cluster_.Produce(1, id, "a");
+  cluster_.Run(milliseconds(5));
+  EXPECT_FALSE(produced->outcome.has_value());
+  cluster_.broker(2).pool->Release();
+  cluster_.Run(milliseconds(10));
+  EXPECT_TRUE(produced->outcome.has_value());
+}
+
 TEST_F(AcksTest, AFollowerStopsFetchingFarAheadOfItsDisk) {
   const TopicPartition id = cluster_.MakeTopic("t", {1, 2});
   cluster_.Run();

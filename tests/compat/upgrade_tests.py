@@ -6,6 +6,7 @@ share groups and streams groups.
 Each group commits again and again, so most of __consumer_offsets is old.
 """
 
+import itertools
 
 import pytest
 
@@ -140,6 +141,23 @@ def test_a_rolling_upgrade_and_its_rollback_lose_nothing(fixture):
     written = producer.stop()
     assert cluster.numbers("load") == list(range(written))
     assert all(cluster.partitions(f"turn-{turn}") for turn in range(3))
+
+
+def test_power_cuts_during_an_upgrade_and_its_rollback_lose_nothing(fixture):
+    """Each version replays the other's WAL, and both lead and follow the other."""
+    old, power = str(previous_release.file("quorate")), PowerSupply()
+    cluster = Brokers(fixture, binary=old, env=power.env)
+    nodes = list(cluster.nodes.values())
+    with KeyedLoad(cluster.servers).running() as load:
+        for binary, node in itertools.product((BINARY, old), nodes):
+            load.await_wal(*nodes)
+            power.cut()
+            node.binary = binary
+            power.start(*nodes)
+            cluster.wait_joined(*cluster.nodes)
+            load.await_progress()
+    assert all(map(wal.replays, nodes))
+    load.check_exactly_once()
 
 
 def roll(cluster: Brokers, power: PowerSupply, load: KeyedLoad, binary: str) -> None:

@@ -25,7 +25,7 @@ class ReplicaServer {
  public:
   ReplicaServer(ReplicaCluster::Broker* broker, EventLoop* loop)
       : replicas_(broker->replicas.get()),
-        takes_durable_offset_(&broker->takes_durable_offset),
+        broker_(broker),
         sessions_(&loop->clock(), broker->random.get()),
         listener_(*broker->network->Listen(
             Endpoint{"", 9094}, [this](std::unique_ptr<Connection> stream) {
@@ -46,12 +46,13 @@ class ReplicaServer {
     std::span<char> ReadBuffer() override { return buffer; }
     void OnRead(size_t length) override {
       input.append(buffer.data(), length);
-      while (input.size() >= 4) {
+      while (input.size() >= 4 && (unanswered == 0 || server->broker_->reads_ahead)) {
         uint32_t size = 0;
         for (int i = 0; i < 4; ++i) size = size << 8 | static_cast<uint8_t>(input[i]);
         if (input.size() < 4 + size) return;
         SharedBytes frame = SharedBytes::Copy(std::string_view(input).substr(4, size));
         input.erase(0, 4 + size);
+        ++unanswered;
         server->Handle(this, std::move(frame));
       }
     }
@@ -66,6 +67,7 @@ class ReplicaServer {
     std::vector<char> buffer = std::vector<char>(65536);
     std::string input;
     std::vector<FetchId> parked;
+    int unanswered = 0;
   };
 
   static FetchSessionRequest SessionOf(const kafka::FetchRequest& request) {
@@ -119,7 +121,7 @@ class ReplicaServer {
       kafka::FetchResponse response;
       response.error_code = static_cast<int16_t>(kafka::ErrorFor(context->error));
       response.session_id = context->session_id;
-      response.takes_durable_offset = *takes_durable_offset_;
+      response.takes_durable_offset = broker_->takes_durable_offset;
       for (FetchPartitionResult& from : result.partitions) {
         auto& topic = response.responses.emplace_back();
         topic.topic_id = from.partition.topic_id;
@@ -141,6 +143,8 @@ class ReplicaServer {
       const auto it = peers_.find(id);
       if (it == peers_.end()) return;
       it->second->stream->Send(kafka::ResponseFrame(correlation, kVersion, response));
+      --it->second->unanswered;
+      if (!broker_->reads_ahead) it->second->OnRead(0);
     };
     if (!context->error.ok()) {
       answer({});
@@ -151,7 +155,7 @@ class ReplicaServer {
   }
 
   ReplicaManager* const replicas_;
-  const bool* const takes_durable_offset_;
+  const ReplicaCluster::Broker* const broker_;
   FetchSessionCache sessions_;
   uint64_t last_connection_ = 0;
   std::map<uint64_t, std::unique_ptr<Peer>> peers_;

@@ -44,6 +44,7 @@ class ReplicaCluster {
     std::map<std::string, TestPool> writer_threads;
     std::map<std::string, DiskWriter> writers;
     bool takes_durable_offset = true;  // unlike a broker of 0.3.0
+    bool reads_ahead = true;           // reads a fetch before it has answered the previous one
     bool deaf = false;                 // does not hear of new images
     BrokerEpoch previous_epoch = kNoBrokerEpoch;
     std::vector<std::string> failed_directories;
