@@ -87,6 +87,7 @@ void AssignedReplicas::Apply(ImagePtr image, const MetadataDelta& delta, Task do
   }
   if (!first_image_applied_ || RescuesBefore(image_->index()) > RescuesBefore(previous->index()))
     env_->logs->remover().PurgeDeletedTopics(*image_);
+  if (!first_image_applied_) env_->logs->remover().KeepRenamed(*image_);
   const auto level = FeatureLevel(*image_, kMetadataLevelFeature, 0);
   const bool knew = std::exchange(env_->directories_known, level >= kDirectoriesLevel);
   env_->candidates_known = level >= kCandidatesLevel;

@@ -88,5 +88,26 @@ TEST(ReplicationTest, ATopicThatComesBackUnderAnotherNameKeepsItsLog) {
   }
 }
 
+TEST(ReplicationTest, LogsFollowATopicThatWasRenamedWhileTheirBrokersWereDown) {
+  for (const bool has_checkpoints : {false, true}) {
+    ReplicaCluster cluster(3);
+    cluster.Commit({FeatureRecord(std::string(kMetadataLevelFeature), MetadataLevel())});
+    const TopicPartition id = cluster.MakeTopic("t", {1, 2, 3});
+    cluster.Produce(1, id, "a");
+    cluster.Run(std::chrono::seconds(has_checkpoints ? 100 : 1));
+    const PartitionState before = *cluster.image().FindPartition(id);
+    for (const int broker : {1, 2, 3}) cluster.Crash(broker);
+    cluster.Commit({RemoveTopicRecord(id.topic_id)});
+    const TopicPartition other = cluster.MakeTopic("t", {1, 2, 3});
+    cluster.Commit({TopicRecord("t-meanwhile", id.topic_id), RestoredPartition(id, before)});
+    for (const int broker : {1, 2, 3}) cluster.Restart(broker);
+    cluster.Run(std::chrono::seconds(2));
+    for (const int broker : {1, 2, 3}) {
+      EXPECT_THAT(cluster.Values(broker, id), ElementsAre("a")) << broker << has_checkpoints;
+      EXPECT_THAT(cluster.Values(broker, other), ElementsAre()) << broker << has_checkpoints;
+    }
+  }
+}
+
 }  // namespace
 }  // namespace quorate::testing

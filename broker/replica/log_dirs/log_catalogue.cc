@@ -126,14 +126,6 @@ std::vector<LogDirectory*> LogCatalogue::KeepOnly(const std::string& name,
   return others;
 }
 
-std::vector<LogName> LogCatalogue::TakeDisplaced(const TopicPartition& partition) {
-  std::vector<LogName> names;
-  const auto [begin, end] = displaced_.equal_range(partition);
-  for (auto it = begin; it != end; ++it) names.push_back(it->second);
-  displaced_.erase(begin, end);
-  return names;
-}
-
 void LogCatalogue::Park(const TopicPartition& partition, CatalogueRecord record, bool is_newest) {
   QCHECK(record.state != State::kFound && record.state != State::kOpen);
   const std::pair key(record.state, partition);

@@ -39,6 +39,7 @@ struct CatalogueRecord {
   bool is_spare = false;            // kFound: another directory has a log with this name too
   bool was_closed_cleanly = false;  // kOpen: by a move, and it was not opened since
   bool is_wanted = false;           // kMoving: the move was not cancelled
+  Uuid found_as = {};               // kFound: its topic id at the start; zero if unknown
   Uuid moved_in_as = {};   // in its place: its topic id, if no checkpoint had it at the start
   Uuid origin = {};        // kMoving: the directory that it leaves; kRestorable: where it was kept
   std::string name = {};   // kQuarantined: that of its directory
@@ -82,10 +83,6 @@ class LogCatalogue {
   // REQUIRES: something is placed, and `chosen` has a log with this name.
   std::vector<LogDirectory*> KeepOnly(const std::string& name, const LogDirectory* chosen);
 
-  // Found logs of topics that a restore has renamed. A rescue can undo that.
-  void AddDisplaced(const LogName& name) { displaced_.emplace(name.id(), name); }
-  std::vector<LogName> TakeDisplaced(const TopicPartition& partition);
-
   // --- Parked logs ---
 
   // A replica has several restorable logs if a disk was absent when its topic was restored.
@@ -102,7 +99,6 @@ class LogCatalogue {
  private:
   absl::flat_hash_map<std::string, absl::InlinedVector<CatalogueRecord, 1>> by_name_;
   std::multimap<std::pair<State, TopicPartition>, CatalogueRecord> parked_;
-  std::multimap<TopicPartition, LogName> displaced_;
   absl::flat_hash_map<const LogDirectory*, int64_t> counts_;
 };
 

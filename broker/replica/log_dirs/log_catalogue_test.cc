@@ -73,11 +73,5 @@ TEST_F(LogCatalogueTest, ParkedLogsAreFoundByStateAndPartition) {
   EXPECT_TRUE(catalogue_.HasParked(State::kQuarantined));
 }
 
-TEST_F(LogCatalogueTest, DisplacedLogsAreTakenOnce) {
-  catalogue_.AddDisplaced({"old", id_.partition, id_.topic_id});
-  EXPECT_EQ(catalogue_.TakeDisplaced(id_).front().topic, "old");
-  EXPECT_TRUE(catalogue_.TakeDisplaced(id_).empty());
-}
-
 }  // namespace
 }  // namespace quorate

@@ -85,11 +85,6 @@ void LogOpener::Open(const LogName& name, const LogConfig& config, const Uuid& w
                      OpenDone done, bool is_only_replica) {
   places_.env.loop->AssertOnLoop();
   QCHECK(!places_.closed);
-  for (const LogName& displaced : places_.catalogue.TakeDisplaced(name.id())) {
-    if (displaced.topic != name.topic && places_.catalogue.IsFound(displaced.DirectoryName())) {
-      remover_.Keep(displaced, nullptr, Offset(0));  // from where it comes back under its name
-    }
-  }
   places_.names.Run(
       name.DirectoryName(),
       [this, request = Request{name, config, wanted, std::move(done), is_only_replica}]() mutable {

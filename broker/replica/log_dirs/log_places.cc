@@ -10,7 +10,6 @@
 #include "broker/replica/log_dirs/kept_logs.h"
 #include "broker/replica/partition/partition_directory.h"
 #include "broker/replica/wal/wal_recovery.h"
-#include "metadata/deleted_topics.h"
 #include "storage/log_files.h"
 #include "storage/segment.h"
 
@@ -71,21 +70,23 @@ void AddEntryOf(LogPlaces& places, LogDirectory* directory, const std::string& n
   }
 }
 
-// Notes whether an operator has moved the log `name` here, or a restore has renamed its topic.
-void TraceOrigin(LogPlaces& places, const LogDirectory* directory, const std::string& name) {
+// Notes the topic id of the log `name`, and whether an operator has moved it here.
+void TraceOrigin(LogPlaces& places, const LogDirectory* directory, const std::string& name,
+                 bool has_checkpoints) {
   const auto key = ParsePartitionDirectory(name);
-  if (!key || name == kMetadataLogName) return;
+  CatalogueRecord* const record = places.catalogue.In(name, directory);
+  if (!key || record == nullptr) return;
   const CheckpointedOffsets& offsets = directory->offsets();
+  const StoredPositions stored = offsets.Find(*key);
+  record->found_as = stored.recovery_point.topic_id.is_zero() ? stored.high_watermark.topic_id
+                                                              : stored.recovery_point.topic_id;
+  if (record->found_as.is_zero()) {
+    record->found_as =
+        TopicIdIn(places.env.file_system, directory->path() + "/" + name).value_or(Uuid());
+  }
   const bool is_listed =
       offsets.recovery_points.contains(*key) || offsets.high_watermarks.contains(*key);
-  const bool is_displaced = name.find(kDisplacedSuffix) != std::string::npos;
-  if (is_listed && !is_displaced) return;
-  const std::optional<Uuid> topic =
-      TopicIdIn(places.env.file_system, directory->path() + "/" + name);
-  CatalogueRecord* const record = places.catalogue.In(name, directory);
-  if (!topic || record == nullptr) return;
-  if (!is_listed) record->moved_in_as = *topic;
-  if (is_displaced) places.catalogue.AddDisplaced({key->first, key->second, *topic});
+  if (has_checkpoints && !is_listed) record->moved_in_as = record->found_as;
 }
 
 }  // namespace
@@ -111,9 +112,8 @@ absl::StatusOr<BrokerEpoch> LogPlaces::Load() {
     for (const std::string& name : entries) AddEntryOf(*this, directory.get(), name);
     const LogDirectory::Loaded loaded = directory->Load(entries);
     epoch = epoch.value_or(loaded.epoch) == loaded.epoch ? loaded.epoch : kNoBrokerEpoch;
-    if (loaded.has_checkpoints) {
-      for (const std::string& name : entries) TraceOrigin(*this, directory.get(), name);
-    }
+    for (const std::string& name : entries)
+      TraceOrigin(*this, directory.get(), name, loaded.has_checkpoints);
     // A log that is missing or shorter than that is then found out, as after a later checkpoint.
     for (const auto& [key, known] : flushed) {
       StoredOffset& point = directory->offsets().recovery_points[key];

@@ -59,7 +59,8 @@ struct LogRemover::Job {
     const bool needs_sync = fate != Fate::kRemove && !(was_open && result.is_closed);
     result.status = wal->Void(directory_name, needs_sync);
     if (!result.status.ok() || !files->Exists(path)) return result;
-    if (fate == Fate::kKeep) result.kept = name.topic_id;
+    if (fate == Fate::kKeep)
+      result.kept = was_open ? name.topic_id : TopicIdIn(files, path).value_or(name.topic_id);
     if (fate == Fate::kSetAside) {
       result.status = CheckHoldsLog(files, path);
       if (!result.status.ok()) return result;
@@ -118,6 +119,18 @@ void LogRemover::Keep(const LogName& name, std::unique_ptr<Log> log, Offset high
                     [this, name, high_watermark, log = std::move(log)]() mutable {
                       LeaveForGood(name, {Fate::kKeep, std::move(log), high_watermark});
                     });
+}
+
+void LogRemover::KeepRenamed(const MetadataImage& image) {
+  for (const std::string& directory_name : places_.catalogue.FoundNames()) {
+    const TopicImage* const topic =
+        image.FindTopic(places_.catalogue.Placed(directory_name)->found_as);
+    const auto key = ParsePartitionDirectory(directory_name);
+    QCHECK(key.has_value());
+    if (topic == nullptr || topic->name == key->first) continue;
+    const LogName former{key->first, key->second, topic->id};
+    if (places_.env.is_assigned(former.id())) Keep(former, nullptr, Offset(0));
+  }
 }
 
 bool LogRemover::AwaitKeeping(const TopicPartition& partition, Task* task) {

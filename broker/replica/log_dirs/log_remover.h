@@ -40,6 +40,11 @@ class LogRemover {
   // known one.
   void Keep(const LogName& name, std::unique_ptr<Log> log, Offset high_watermark);
 
+  // Keeps the logs that were found at the start under another name than their topic has in `image`,
+  // so that Open finds them. A restore renames the topic in its way, and a rescue can undo that.
+  // REQUIRES: no log has been opened yet.
+  void KeepRenamed(const MetadataImage& image);
+
   // The directory that a log of this name is leaving now; null if there is none.
   LogDirectory* DirectoryLeft(const std::string& name) const {
     const auto found = leaving_.find(name);
