@@ -96,6 +96,9 @@ void MoveControl::Move(const pb::MovePartitionsRequest& request, ChangeSet* chan
       auto* const out = answered->add_partitions();
       out->set_partition(asked.partition());
       const TopicPartition tp{id, PartitionIndex(asked.partition())};
+      // If the log refused an earlier request, it may never reach the index that was noted for it.
+      if (const auto last = reassigned_at_.find(tp); last != reassigned_at_.end())
+        last->second = std::min(last->second, changes->first_index());
       const LogIndex before = changes->next_index();
       ReportError(MoveOne(tp, request, asked, &choice, changes), out);
       if (changes->next_index() > before) changed[tp] = changes->next_index();

@@ -99,6 +99,17 @@ TEST_F(MoveControlTest, ALateRequestDoesNotReplaceANewerOne) {
   EXPECT_EQ(Move({{4, 2, 3}}), KafkaError::kNone);
 }
 
+TEST_F(MoveControlTest, ARequestThatTheLogRefusedMakesNoLaterOneLate) {
+  ASSERT_EQ(Move({{1, 2, 3}}), KafkaError::kNone);
+  request.set_log_index(h.controller->committed().index().value());
+  request.mutable_topics(0)->mutable_partitions(0)->mutable_target()->set_values(0, 5);
+  h.quorum.FailProposals(absl::InvalidArgumentError("too large"));
+  EXPECT_NE(h.Do<pb::MovePartitionsResponse>("MovePartitions", request).header().error(), 0);
+  h.quorum.FailProposals(absl::OkStatus());
+  EXPECT_EQ(Move({{4, 2, 3}}), KafkaError::kNone);
+  EXPECT_EQ(State().Target(), Replicas({4, 2, 3}));
+}
+
 TEST_F(MoveControlTest, TheTargetComesFirstAndThenThoseThatLeave) {
   request.set_bytes_per_second(1000);
   ASSERT_EQ(Move({{4, 2, 3}}), KafkaError::kNone);
