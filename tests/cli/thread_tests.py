@@ -77,3 +77,23 @@ def test_threads_lose_nothing_under_tls_load_and_kills(fixture):
     for node in cluster.nodes:
         code = node.stop(60)
         check(code == 0, f"exit {code}: {node.log()[-3000:]}")
+
+
+def test_threads_lose_nothing_while_small_batches_are_read_and_written_out(fixture):
+    """Stream loops read the tails of the logs while the loop adds to them and sweeps write them."""
+    node = fixture.node(extra=THREADS).start()
+    code, _, err = quorate("topic", "create", "load", "-p", "40",
+                           "--bootstrap-server", node.address)
+    check(code == 0, err)
+    lines = [f"{i:08}:{os.urandom(400).hex()}\n" for i in range(30_000)]
+    kcat = ["timeout", "240", "kcat", "-q", "-b", node.address, "-t", "load", "-K:"]
+    read = pathlib.Path(fixture.directory, "read")
+    with read.open("w") as output:
+        consumer = subprocess.Popen([*kcat, "-C", "-o", "beginning", "-c", str(len(lines))],
+                                    stdout=output)
+    subprocess.run([*kcat, "-P", "-X", "enable.idempotence=true", "-X", "batch.num.messages=4"],
+                   input="".join(lines), text=True, check=True)
+    check(consumer.wait() == 0, "the consumer failed")
+    check(sorted(read.read_text().splitlines(keepends=True)) == lines, "the records differ")
+    for prefix in ("stream-", "wal-", "checkpoint-"):
+        check(max(wakeups(node, prefix)) > 3, f"{prefix} is unused")

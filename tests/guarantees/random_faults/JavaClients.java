@@ -137,7 +137,9 @@ public class JavaClients {
   }
 
   private void idempotent() throws InterruptedException {
-    try (var producer = newProducer(Map.of("delivery.timeout.ms", Integer.MAX_VALUE))) {
+    // The nodes may be off for minutes while the test prepares their disks.
+    try (var producer = newProducer(
+        Map.of("delivery.timeout.ms", Integer.MAX_VALUE, "max.block.ms", Integer.MAX_VALUE))) {
       send(producer, FIRST_BURST, "failed");
       while (isRunningAfterPause()) {
         send(producer, 1 + random.nextInt(3), "failed");
