@@ -17,7 +17,6 @@
 namespace quorate {
 namespace {
 
-using kafka::Code;
 using kafka::KafkaError;
 using testing::ControllerHarness;
 using testing::Replicas;
