@@ -162,3 +162,16 @@ def test_a_topic_that_is_deleted_now_leaves_nothing(fixture):
     eventually(lambda: len(kept(node)) == 1, "the other one is kept")
     eventually(lambda: not kept(node), "its time is over")
     on(node, "topic", "restore", "later", code=FAILED)
+
+
+def test_a_copy_under_another_name_does_not_replace_a_log(fixture):
+    node = fixture.node().start()
+    produce_lines(node, "orders", ["one"])
+    node.stop()
+    shutil.copytree(node.data_dir / "orders-0", node.data_dir / "orders-copy-0")
+    produce_lines(node.start(), "orders", ["two"])
+    node.stop()
+    [stray] = node.data_dir.glob("*.stray")
+    check(stray.name.startswith("orders-copy-0."), stray.name)
+    stray.rename(node.data_dir / "orders-copy-0")
+    check(consume_lines(node.start(), "orders") == ["one", "two"], "the records")

@@ -129,6 +129,10 @@ void LogRemover::KeepRenamed(const MetadataImage& image) {
     QCHECK(key.has_value());
     if (topic == nullptr || topic->name == key->first) continue;
     const LogName former{key->first, key->second, topic->id};
+    // Beside the replica's own log, it is only a copy that somebody has made.
+    const CatalogueRecord* const own =
+        places_.catalogue.Placed(LogName{topic->name, key->second, topic->id}.DirectoryName());
+    if ((own != nullptr && own->found_as == topic->id) || restorable_.Has(former.id())) continue;
     if (places_.env.is_assigned(former.id())) Keep(former, nullptr, Offset(0));
   }
 }
