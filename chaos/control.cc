@@ -124,7 +124,9 @@ void ChaosControl::Handle(const HttpMessage& request, HttpServer::Reply reply) {
     return reply({.body = VerdictJson(proxy_->witness().evidence(), Verdict(), loop_->Now())});
   }
   if (path == kFailures && request.method == "POST") {
-    proxy_->witness().OnFailure(request.body);
+    proxy_->witness().OnFailure(request.body, path == request.target
+                                                  ? Micros(0)
+                                                  : LifeOf(request.target).value_or(Micros(0)));
     return reply(Say(json::object()));
   }
   if (path == kClock && request.method == "POST") return HandleClock(request, std::move(reply));

@@ -28,7 +28,8 @@ constexpr char kExpected[] =
     "'add RULE', 'do EVENT TARGET', 'wait 30s', 'clock +7d', 'input backlog', 'program kill', "
     "'program "
     "kill-before|kill-after REQUEST', 'program pause|zombie|delay-kill 10s', the same with "
-    "'service NAME' for 'program', or 'dependency NAME disconnect|lose|outage 5s|error 5s' is "
+    "'service NAME' for 'program', or 'dependency NAME disconnect|lose|hang 5s|outage 5s|error 5s' "
+    "is "
     "expected";
 
 // "RULE --for 30s"; the rule may stand in quotes, as it has to in a shell.
@@ -103,9 +104,10 @@ absl::Status ParseDependencyStep(const std::vector<std::string>& words, PlanStep
                       step->http_status <= 599)) {
     return absl::InvalidArgumentError("--status: an HTTP status from 400 to 599 is expected");
   }
-  const bool lasts =
-      (words.size() == 4 || has_status) && (step->what == "outage" || step->what == "error") &&
-      absl::ParseDuration(words[3], &step->time) && step->time > absl::ZeroDuration();
+  const bool lasts = (words.size() == 4 || has_status) &&
+                     (step->what == "hang" || step->what == "outage" || step->what == "error") &&
+                     absl::ParseDuration(words[3], &step->time) &&
+                     step->time > absl::ZeroDuration();
   const bool is_once = words.size() == 3 && (step->what == "disconnect" || step->what == "lose");
   return lasts || is_once ? absl::OkStatus() : absl::InvalidArgumentError(kExpected);
 }
@@ -149,6 +151,10 @@ absl::Status ParseStep(const std::string& line, PlanStep* step) {
                                       absl::StrJoin(kPoisons, ", ", absl::StreamFormatter()));
   }
   return absl::InvalidArgumentError(kExpected);
+}
+
+Rule RuleOfStep(const PlanStep& step) {
+  return ParseRule(absl::StrReplaceAll(step.what, {{"{", ""}, {"}", ""}})).value_or(Rule());
 }
 
 // Takes the lines of a plan, one after the other.
@@ -231,11 +237,22 @@ Micros PlanStep::background_time() const {
   absl::Duration rule_life;
   const bool is_rule = kind == Kind::kRule && absl::ParseDuration(life, &rule_life);
   // A rule with a count usually ends much earlier.
-  return is_rule && ParseRule(absl::StrReplaceAll(what, {{"{", ""}, {"}", ""}}))
-                            .value_or(Rule())
-                            .times == 0
-             ? absl::ToChronoMicroseconds(rule_life)
-             : timing.span();
+  return is_rule && RuleOfStep(*this).times == 0 ? absl::ToChronoMicroseconds(rule_life)
+                                                 : timing.span();
+}
+
+FaultLimits PlanStep::limits() const {
+  if (kind == Kind::kDelayKill) return {.delay = absl::ToChronoMicroseconds(time)};
+  if (kind == Kind::kDependency) return {.dependency_outage = absl::ToChronoMicroseconds(time)};
+  if (kind == Kind::kEvent && what == "reject-writes") return {.write_outage = timing.duration};
+  if (kind == Kind::kEvent && target == "all") return {.outage = timing.duration};
+  const Rule rule = RuleOfStep(*this);
+  if (kind != Kind::kRule || !rule.FitsApi(kafka::ApiKey::kProduce)) return {};
+  if (rule.effect.kind == Effect::Kind::kError && rule.share >= 1 && rule.times == 0 &&
+      rule.nth == 0)
+    return {.write_outage = background_time()};
+  return {.delay =
+              rule.effect.kind == Effect::Kind::kSilence ? background_time() : rule.effect.time};
 }
 
 absl::StatusOr<std::vector<PlanStep>> ForServices(const std::vector<PlanStep>& plan,

@@ -14,7 +14,7 @@
 //   program kill                 also: pause 10s, zombie 6s, delay-kill 6s
 //   program kill-before offset-commit,end-txn      also: kill-after
 //   service billing kill         any of those, for one of several services
-//   dependency db lose           also: disconnect, outage 5s, error 5s, error 5s --status 429
+//   dependency db lose           also: disconnect, hang 5s, outage 5s, error 5s --status 429
 //   input backlog                also the names of results/poison.h
 //   begin rolling-restart        the steps up to `end` are a scenario: one fault, without pauses
 //   end
@@ -33,6 +33,7 @@
 #include "absl/status/statusor.h"
 #include "absl/time/time.h"
 #include "chaos/event_timing.h"
+#include "chaos/results/result_line.h"
 
 namespace quorate::chaos {
 
@@ -75,6 +76,10 @@ struct PlanStep {
   }
   // For how long it goes on, at most, while the plan proceeds.
   Micros background_time() const;
+  // How long it delays writes, or keeps the cluster or a dependency unavailable.
+  FaultLimits limits() const;
+  // Whether the plan waits for `time` once the step has struck.
+  bool holds() const { return kind == Kind::kDelayKill || kind == Kind::kDependency; }
   bool acts_on_application() const {
     return kind >= Kind::kKillProgram && kind <= Kind::kKillAfter;
   }

@@ -122,10 +122,25 @@ class FakeBroker final : public FrameHandler {
   std::unique_ptr<KafkaListener> listener_;
 };
 
-class ChaosProxyTest : public testing::Test {
+class ThreeHosts : public testing::Test {
+ protected:
+  ThreeHosts() {
+    for (const char* host : {"broker", "proxy", "client"}) internet.AddHost(host);
+  }
+  sim::World world{1};
+  sim::Links links{world};
+  sim::Internet internet{links};
+  sim::Process broker_process{world, "broker", 1};
+  sim::Process proxy_process{world, "proxy", 2};
+  sim::Process client_process{world, "client", 3};
+  sim::SimNetwork broker_network{internet, broker_process};
+  sim::SimNetwork proxy_network{internet, proxy_process};
+  sim::SimNetwork client_network{internet, client_process};
+};
+
+class ChaosProxyTest : public ThreeHosts {
  protected:
   void SetUp() override {
-    for (const char* host : {"broker", "proxy", "client"}) internet.AddHost(host);
     As(broker_process, [this] { broker.Open(); });
     As(proxy_process, [this] { ASSERT_TRUE(proxy.Start().ok()); });
   }
@@ -180,17 +195,16 @@ class ChaosProxyTest : public testing::Test {
         kafka::Records(SharedBytes::FromString(builder.Build()));
     return request;
   }
+  void SendWithoutAcks(kafka::ProduceRequest request) {
+    request.acks = 0;
+    As(client_process, [&] {
+      client->CallAny(
+          kafka::ApiKey::kProduce, kProduceVersion,
+          [&](kafka::Writer& out) { request.Encode(out, kProduceVersion); }, nullptr);
+    });
+  }
   std::vector<std::string> Taken() { return std::exchange(broker.produced, {}); }
 
-  sim::World world{1};
-  sim::Links links{world};
-  sim::Internet internet{links};
-  sim::Process broker_process{world, "broker", 1};
-  sim::Process proxy_process{world, "proxy", 2};
-  sim::Process client_process{world, "client", 3};
-  sim::SimNetwork broker_network{internet, broker_process};
-  sim::SimNetwork proxy_network{internet, proxy_process};
-  sim::SimNetwork client_network{internet, client_process};
   FakeBroker broker{&broker_process.loop(), &broker_network};
   ChaosProxy proxy{&proxy_process.loop(),
                    &proxy_network,
@@ -277,13 +291,7 @@ TEST_F(ChaosProxyTest, ASilentConnectionStaysOpen) {
 
 TEST_F(ChaosProxyTest, RequestsThatNobodyAnswersPass) {
   Connect({"proxy", 9092});
-  kafka::ProduceRequest request = To({"orders"});
-  request.acks = 0;
-  As(client_process, [&] {
-    client->CallAny(
-        kafka::ApiKey::kProduce, kProduceVersion,
-        [&](kafka::Writer& out) { request.Encode(out, kProduceVersion); }, nullptr);
-  });
+  SendWithoutAcks(To({"orders"}));
   EXPECT_TRUE(Call(To({"payments"}), kProduceVersion)->ok());
   EXPECT_EQ(Taken(), (std::vector<std::string>{"orders", "payments"}));
 }
@@ -331,13 +339,7 @@ TEST_F(ChaosProxyTest, TheWitnessKnowsWhatWasAcknowledged) {
 
 TEST_F(ChaosProxyTest, TheWitnessCountsWhatNobodyPromisedToKeep) {
   Connect({"proxy", 9092});
-  kafka::ProduceRequest request = Record("orders", "a");
-  request.acks = 0;
-  As(client_process, [&] {
-    client->CallAny(
-        kafka::ApiKey::kProduce, kProduceVersion,
-        [&](kafka::Writer& out) { request.Encode(out, kProduceVersion); }, nullptr);
-  });
+  SendWithoutAcks(Record("orders", "a"));
   world.RunUntil(world.now() + milliseconds(100));
   const Evidence& evidence = proxy.witness().evidence();
   EXPECT_TRUE(evidence.sent.empty());
@@ -412,27 +414,6 @@ TEST_F(ChaosProxyTest, EachEndOfAConnectionEndsTheOther) {
   EXPECT_TRUE(ended.has_value());
 }
 
-TEST_F(ChaosProxyTest, TheDoorOfADeadBrokerIsShutUntilItIsBack) {
-  Endpoint door;
-  As(proxy_process, [&] { door = proxy.DoorOf(1, {"broker", 9092}).value(); });
-  Connect(door);
-  ASSERT_TRUE(Call(To({"orders"}), kProduceVersion)->ok());
-  As(broker_process, [this] { broker.End(); });
-  world.RunUntil(world.now() + seconds(1));
-  const auto refused = [&] {
-    std::optional<absl::Status> status;
-    As(client_process, [&] {
-      client_network.Connect(door, seconds(5), [&](auto stream) { status = stream.status(); });
-    });
-    world.RunUntil(world.now() + milliseconds(100));
-    return status.has_value() && !status->ok();
-  };
-  EXPECT_TRUE(refused());
-  As(broker_process, [this] { broker.Open(); });
-  world.RunUntil(world.now() + milliseconds(200));
-  EXPECT_FALSE(refused());
-}
-
 class DepartureTest : public ChaosProxyTest {
  protected:
   Endpoint Door() {
@@ -454,6 +435,17 @@ class DepartureTest : public ChaosProxyTest {
     return answer.has_value() && answer->ok();
   }
 };
+
+TEST_F(DepartureTest, TheDoorOfADeadBrokerIsShutUntilItIsBack) {
+  const Endpoint door = Door();
+  ASSERT_TRUE(Serves(door));
+  As(broker_process, [this] { broker.End(); });
+  world.RunUntil(world.now() + seconds(1));
+  EXPECT_TRUE(Refuses(door));
+  As(broker_process, [this] { broker.Open(); });
+  world.RunUntil(world.now() + milliseconds(200));
+  EXPECT_FALSE(Refuses(door));
+}
 
 TEST_F(DepartureTest, ABrokerReturnsAtANewAddressWhileItsBootstrapAddressStays) {
   Endpoint bootstrap;
@@ -570,7 +562,7 @@ struct BareClient final : Connection::Handler {
   std::unique_ptr<Connection> stream;
 };
 
-class SecureProxyTest : public testing::Test {
+class SecureProxyTest : public ThreeHosts {
  protected:
   static constexpr Micros kMoment = milliseconds(100);
 
@@ -595,7 +587,6 @@ class SecureProxyTest : public testing::Test {
   }
 
   void SetUp() override {
-    for (const char* host : {"broker", "proxy", "client"}) internet.AddHost(host);
     world.RunAs(broker_process.loop(), [this] { broker.Open(); });
   }
   // `own`: of the proxy's owner.
@@ -664,15 +655,6 @@ class SecureProxyTest : public testing::Test {
   }
 
   const Authority authority = NewAuthority();
-  sim::World world{1};
-  sim::Links links{world};
-  sim::Internet internet{links};
-  sim::Process broker_process{world, "broker", 1};
-  sim::Process proxy_process{world, "proxy", 2};
-  sim::Process client_process{world, "client", 3};
-  sim::SimNetwork broker_network{internet, broker_process};
-  sim::SimNetwork proxy_network{internet, proxy_process};
-  sim::SimNetwork client_network{internet, client_process};
   TlsNetwork broker_tls{&broker_process.loop(),
                         &broker_network,
                         {Current(TlsSide::kServer, KeysOf("broker")), nullptr}};

@@ -76,15 +76,16 @@ std::vector<PlanLines> DefaultScenarios(int nodes) {
                   "10s"),
       {"begin new-address", "# A leader crashes, and returns at a new address",
        "do kill leader:{topic}/0 --for 10s --linger 9s --new-address refuse", "wait 20s", "end"},
+      // An outage would also keep the application from committing what it has given up.
+      {"begin rejected-writes", "# Writes fail beyond the usual timeouts, while commits succeed",
+       "add produce -> NOT_ENOUGH_REPLICAS --for 65s", "wait 68s", "end"},
       WholeOutage("outage", "# The cluster is unreachable", "do outage all --for 70s", "wait 80s")};
 }
 
-// What would hide mistakes comes first: a program that is sent back does again what it had missed,
-// and one that is started anew has forgotten that it stood still.
+// It has only faults that a real cluster can cause, and that a correct application survives. The
+// kills come first, because an application that is started again has forgotten that it had stalled.
 const std::vector<std::string>& DefaultPlan() {
   static const auto* const kPlan = new std::vector<std::string>{
-      "# Offset out of range",
-      "add fetch client={client} -> OFFSET_OUT_OF_RANGE once --for 15s",
       "# The application crashes",
       "program kill",
       "# The application is killed before its commit arrives",
@@ -93,8 +94,8 @@ const std::vector<std::string>& DefaultPlan() {
       "input backlog",
       "# The application is killed right after a commit",
       "program kill-after offset-commit,end-txn",
-      "# Writes are delayed past an automatic commit, and the application is killed",
-      "program delay-kill 6s",
+      "# Writes are delayed beyond the usual timeouts, and the application is killed",
+      "program delay-kill 40s",
       "# A second instance takes over from a paused one",
       "program zombie 5s",
       "# Brokers reject writes",

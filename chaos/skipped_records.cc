@@ -1,6 +1,7 @@
 #include "chaos/skipped_records.h"
 
 #include <algorithm>
+#include <ranges>
 
 namespace quorate::chaos {
 
@@ -36,6 +37,16 @@ bool IsUnintended(const Evidence& evidence, const Jump& jump) {
   const auto group = evidence.groups.find(jump.reader);
   return jump.out_of_range || (group != evidence.groups.end() &&
                                BeganAnew(evidence, group->second, jump.partition, jump.at));
+}
+
+bool IsViolationExcused(const Evidence& evidence, const Work& work) {
+  // To restore a changelog again does no harm.
+  const auto rereads_inputs = [](const GroupEvidence& group) {
+    return std::ranges::any_of(
+        group.rewound, [&group](const auto& one) { return group.commits.contains(one.first); });
+  };
+  return !work.violation.empty() &&
+         std::ranges::any_of(evidence.groups | std::views::values, rereads_inputs);
 }
 
 }  // namespace quorate::chaos

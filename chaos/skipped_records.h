@@ -10,6 +10,7 @@
 #include "base/clock.h"
 #include "chaos/evidence.h"
 #include "chaos/finding.h"
+#include "chaos/work.h"
 
 namespace quorate::chaos {
 
@@ -27,5 +28,9 @@ Remedy RemedyForReset(const Evidence& evidence, const std::string& group,
 
 // Whether a jump is a finding even if no result is known to be missing.
 bool IsUnintended(const Evidence& evidence, const Jump& jump);
+
+// Whether the invariant fails after a group was told that its offset is out of range, and has
+// therefore read inputs again. No application can avoid that.
+bool IsViolationExcused(const Evidence& evidence, const Work& work);
 
 }  // namespace quorate::chaos

@@ -123,7 +123,7 @@ TEST(Accept, LeavesWhatNobodyAccepted) {
 }
 
 TEST(HtmlReport, ShowsUsersTextAsText) {
-  const std::string page = HtmlReport(Verdict().dump(), "./app <x>");
+  const std::string page = HtmlOf(ReportOfVerdict(Verdict().dump(), "./app <x>"));
   EXPECT_NE(page.find("&lt;b&gt;billing-1&lt;/b&gt; sent 2"), std::string::npos);
   EXPECT_EQ(page.find("<b>billing-1"), std::string::npos);
   EXPECT_NE(page.find("FAILED: 2 findings; 1 client, 5 distinct records written, 1 fault injected"),
@@ -137,7 +137,7 @@ TEST(HtmlReport, MarksDoNotHideEachOtherAndStandAboveTheCharts) {
   json verdict = Verdict();
   verdict["events"].push_back({{"what", "near"}, {"at_ms", 1520}});
   verdict["events"].push_back({{"what", "far"}, {"at_ms", 2000}});
-  const std::string page = HtmlReport(verdict.dump(), "app");
+  const std::string page = HtmlOf(ReportOfVerdict(verdict.dump(), "app"));
   EXPECT_NE(page.find("title=\"far\">3</span></div><div class=\"marks\"><span class=\"e\" "
                       "style=\"left:76.0%\" title=\"near\">2<"),
             std::string::npos)
@@ -150,7 +150,7 @@ TEST(HtmlReport, MarksDoNotHideEachOtherAndStandAboveTheCharts) {
 TEST(HtmlReport, HasABandForEachFailureAndNoVerdictWhileItGrows) {
   json timeline = Verdict();
   timeline["findings"].clear();
-  const std::string page = HtmlReportSoFar(timeline.dump(), "app", "1 of 9 failures");
+  const std::string page = HtmlOf(ReportSoFar(timeline.dump(), "app", "1 of 9 failures"));
   EXPECT_NE(page.find("<rect x=\"1.5\""), std::string::npos);
   EXPECT_NE(page.find("No verdict yet: 1 of 9 failures"), std::string::npos);
   EXPECT_NE(page.find("refresh"), std::string::npos);
@@ -160,10 +160,15 @@ TEST(HtmlReport, HasABandForEachFailureAndNoVerdictWhileItGrows) {
 TEST(JunitReport, HasATestForEachKind) {
   json verdict = Verdict();
   verdict["findings"][0]["accepted"] = "as meant";
-  const std::string report = JunitReport(verdict.dump(), "app");
-  EXPECT_NE(report.find("tests=\"6\" failures=\"1\" skipped=\"1\""), std::string::npos) << report;
+  verdict["checked_kinds"] = {"lost", "doubled", "skipped"};
+  const std::string report = JunitOf(ReportOfVerdict(verdict.dump(), "app"));
+  EXPECT_NE(report.find("tests=\"8\" failures=\"1\" errors=\"0\" skipped=\"5\""), std::string::npos)
+      << report;
+  EXPECT_NE(report.find("name=\"no records skipped\"></testcase>"), std::string::npos);
+  EXPECT_NE(report.find("name=\"no records repeated\"><skipped"), std::string::npos);
   EXPECT_NE(
-      report.find("<failure message=\"3 records are gone\">3 records are gone\n  its settings"),
+      report.find(
+          "<failure message=\"3 records are gone\">3 records are gone\n  How to avoid it: its"),
       std::string::npos)
       << report;
 }

@@ -51,8 +51,6 @@ int64_t JudgeWrites(const Evidence& evidence, const FinalLogs& logs, MonoTime re
 void JudgeReads(const Evidence& evidence, const FinalLogs& logs, const std::vector<Work>& works,
                 Findings* findings) {
   const bool are_results_right = AreResultsRight(works);
-  const bool is_state_wrong =
-      std::ranges::any_of(works, [](const Work& work) { return !work.violation.empty(); });
   for (const Jump& jump : evidence.jumps) {
     const auto log = logs.find(jump.partition);
     // Who goes on elsewhere by itself may want that.
@@ -64,9 +62,9 @@ void JudgeReads(const Evidence& evidence, const FinalLogs& logs, const std::vect
     const bool was_reset = jump.out_of_range && evidence.end_lookups.contains(jump.partition);
     const Remedy remedy =
         was_reset ? Remedy::kEarliest : RemedyForReset(evidence, jump.reader, jump.partition);
-    // A stateful service resumes its changelog after its local checkpoint.
-    const bool restores_state = !jump.out_of_range && !is_state_wrong &&
-                                IsChangelog(evidence, logs, jump.reader, jump.partition.first);
+    // A stateful service resumes its changelog after its local checkpoint. Only an invariant can
+    // show that this is wrong.
+    const bool restores_state = IsChangelog(evidence, logs, jump.reader, jump.partition.first);
     const bool is_intended =
         restores_state || (remedy == Remedy::kNoSeek && !jump.out_of_range && are_results_right);
     findings->Add({.kind = Kind::kSkipped,

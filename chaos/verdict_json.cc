@@ -71,6 +71,8 @@ std::string VerdictJson(const Evidence& evidence, const Verdict& judged, MonoTim
       {"checked", judged.coverage.checked},
       {"not_checked", judged.coverage.not_checked},
       {"results_checked", judged.coverage.covers_results},
+      {"consumes", judged.coverage.consumes},
+      {"checked_kinds", judged.coverage.kinds},
       {"unproven", judged.coverage.unproven},
       {"clients", evidence.clients.size()},
       {"failures", failures},
@@ -91,6 +93,10 @@ Coverage CoverageIn(const std::string& verdict) {
   fields.ReadOptional("not_checked", &coverage.not_checked);
   fields.ReadOptional("results_checked", &coverage.covers_results);
   fields.ReadOptional("unproven", &coverage.unproven);
+  fields.ReadOptional("consumes", &coverage.consumes);
+  std::vector<std::string> kinds;
+  fields.ReadOptional("checked_kinds", &kinds);
+  coverage.kinds = {kinds.begin(), kinds.end()};
   return coverage;
 }
 

@@ -87,7 +87,8 @@ class WorkJudge {
     }
     // While records are pending, the invariant cannot hold yet.
     if (!work_.violation.empty() && !JudgePending()) {
-      findings_.Add({Kind::kViolated, work_.results, -1, "", Remedy::kKeepInvariant},
+      findings_.Add({Kind::kViolated, work_.results, -1, "", Remedy::kKeepInvariant,
+                     IsViolationExcused(evidence_, work_)},
                     evidence_.begin, 1, "", work_.violation);
     }
     for (const WorkItem& item : work_.items) {

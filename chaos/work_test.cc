@@ -276,6 +276,17 @@ TEST_F(JudgeWorkTest, WhoWorksOnAfterItLostThePartitionRepeats) {
   EXPECT_TRUE(Only().is_note);
 }
 
+TEST_F(JudgeWorkTest, AnInvariantIsNotCheckedAfterAFalseOffsetReset) {
+  const std::vector<Work> works = {
+      {.results = kInvariant, .items = {}, .violation = "11 too many"}};
+  group.commits[kOrders] = {{18, 0, At(1)}};
+  EXPECT_FALSE(Judge(evidence, {}, works).findings.at(0).is_note);
+  group.rewound[kOrders] = {7, 18};
+  const Verdict verdict = Judge(evidence, {}, works);
+  EXPECT_TRUE(verdict.findings.at(0).is_note);
+  EXPECT_FALSE(verdict.coverage.covers_results);
+}
+
 TEST_F(JudgeWorkTest, WhoWasSentBackToTheBeginningRepeatsNothing) {
   Write(7, "5", 0, 12).transactional = true;
   Repeat(15);
@@ -347,6 +358,11 @@ TEST_F(JudgeWorkTest, ASeekIsANoteOnlyIfTheResultsAreRight) {
   evidence.jumps[0].out_of_range = false;
   Miss(15);
   EXPECT_FALSE(is_note({work}));
+  // The restore of a changelog is not to blame for a wrong state.
+  evidence.sent[changelog];
+  logs[changelog].is_compacted = true;
+  evidence.jumps[0].out_of_range = true;
+  EXPECT_TRUE(is_note({{.results = kInvariant, .items = {}, .violation = "7 is not 10"}}));
 }
 
 TEST_F(JudgeWorkTest, AResultThatWasNeverSentIsDatedByItsNeighbours) {

@@ -74,12 +74,19 @@ void AdminStorm::Ask() {
   }
 }
 
-void AdminStorm::OnAnswer(const char* what, const std::string& topic, int16_t code) {
-  ++answers_;
-  const KafkaError error = kafka::ErrorFromCode(code);
-  if (AdminMayGet(error)) return;
-  history_.OnOutrage("admin",
-                     absl::StrFormat("%s of topic %s: %s", what, topic, kafka::Name(error)), {});
+template <typename Request, typename Results>
+void AdminStorm::Send(const char* what, const std::string& topic, int16_t version,
+                      const Request& request, Results results) {
+  const auto done = [this, what, topic,
+                     results](absl::StatusOr<kafka::ResponseTo<Request>> response) {
+    if (!response.ok() || ((*response).*results).size() != 1) return;
+    ++answers_;
+    const KafkaError error = kafka::ErrorFromCode(((*response).*results)[0].error_code);
+    if (AdminMayGet(error)) return;
+    history_.OnOutrage("admin",
+                       absl::StrFormat("%s of topic %s: %s", what, topic, kafka::Name(error)), {});
+  };
+  client_.AnyPeer()->Call<Request>(version, request, kAdminTimeout, done);
 }
 
 void AdminStorm::Create(const std::string& topic) {
@@ -95,11 +102,7 @@ void AdminStorm::Create(const std::string& topic) {
     config.name = "quorate.durability";
     config.value = random.Chance(0.5) ? "os" : "flush-before-ack";
   }
-  client_.AnyPeer()->Call(7, request, kAdminTimeout,
-                          [this, topic](absl::StatusOr<kafka::CreateTopicsResponse> response) {
-                            if (!response.ok() || response->topics.size() != 1) return;
-                            OnAnswer("the creation", topic, response->topics[0].error_code);
-                          });
+  Send("the creation", topic, 7, request, &kafka::CreateTopicsResponse::topics);
 }
 
 void AdminStorm::Delete(const std::string& topic) {
@@ -107,11 +110,7 @@ void AdminStorm::Delete(const std::string& topic) {
   request.timeout_ms = 2000;
   request.topics.emplace_back().name = topic;
   request.topic_names = {topic};
-  client_.AnyPeer()->Call(6, request, kAdminTimeout,
-                          [this, topic](absl::StatusOr<kafka::DeleteTopicsResponse> response) {
-                            if (!response.ok() || response->responses.size() != 1) return;
-                            OnAnswer("the deletion", topic, response->responses[0].error_code);
-                          });
+  Send("the deletion", topic, 6, request, &kafka::DeleteTopicsResponse::responses);
 }
 
 void AdminStorm::Grow(const std::string& topic) {
@@ -120,11 +119,7 @@ void AdminStorm::Grow(const std::string& topic) {
   auto& wanted = request.topics.emplace_back();
   wanted.name = topic;
   wanted.count = static_cast<int32_t>(client_.random().Between(2, kMaxPartitions));
-  client_.AnyPeer()->Call(3, request, kAdminTimeout,
-                          [this, topic](absl::StatusOr<kafka::CreatePartitionsResponse> response) {
-                            if (!response.ok() || response->results.size() != 1) return;
-                            OnAnswer("more partitions", topic, response->results[0].error_code);
-                          });
+  Send("more partitions", topic, 3, request, &kafka::CreatePartitionsResponse::results);
 }
 
 void AdminStorm::Configure(const std::string& topic) {
@@ -147,12 +142,8 @@ void AdminStorm::Configure(const std::string& topic) {
       config.name = "segment.bytes";
       config.value = std::to_string(random.Between(1 << 20, 1 << 24));
   }
-  client_.AnyPeer()->Call(
-      1, request, kAdminTimeout,
-      [this, topic](absl::StatusOr<kafka::IncrementalAlterConfigsResponse> response) {
-        if (!response.ok() || response->responses.size() != 1) return;
-        OnAnswer("a change of configs", topic, response->responses[0].error_code);
-      });
+  Send("a change of configs", topic, 1, request,
+       &kafka::IncrementalAlterConfigsResponse::responses);
 }
 
 }  // namespace quorate::sim

@@ -39,7 +39,9 @@ class AdminStorm {
   void Delete(const std::string& topic);
   void Grow(const std::string& topic);
   void Configure(const std::string& topic);
-  void OnAnswer(const char* what, const std::string& topic, int16_t code);
+  template <typename Request, typename Results>
+  void Send(const char* what, const std::string& topic, int16_t version, const Request& request,
+            Results results);
 
   SimClient& client_;
   const AdminStormOptions options_;

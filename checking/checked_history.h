@@ -1,8 +1,8 @@
 // checking/checked_history.h
 //
 // CheckedHistory: the checkers that need nothing but what clients saw, and the way from the clients
-// to them. A simulated run (sim/cluster) and a workload against real brokers (sim/live) derive from
-// it, and add what only they know.
+// to them. A simulated run (sim/cluster) and a workload against real brokers (chaos/workload)
+// derive from it, and add what only they know.
 //
 // Thread-compatible: owned by whoever runs the clients.
 #pragma once

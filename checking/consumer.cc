@@ -19,6 +19,10 @@ using kafka::KafkaError;
 
 constexpr Micros kConsumerRequestTimeout = std::chrono::seconds(4);
 constexpr int32_t kMaxWaitMs = 500;
+constexpr int32_t kSteadyMaxWaitMs = 50;     // so that no wait looks like a gap
+constexpr int16_t kSteadyFetchVersion = 12;  // the last one that names topics
+constexpr int64_t kTimestampOfEnd = -1;
+constexpr int64_t kTimestampOfStart = -2;
 constexpr int16_t kListOffsetsVersion = 7;
 constexpr double kAskForLatest = 0.02;  // with a fetch
 
@@ -40,7 +44,8 @@ bool ConsumerMayGet(KafkaError error) {
 
 }  // namespace
 
-AbortedProducers::AbortedProducers(std::vector<Aborted> aborted) : aborted_(std::move(aborted)) {
+AbortedProducers::AbortedProducers(const std::optional<std::vector<Aborted>>& aborted)
+    : aborted_(aborted.value_or(std::vector<Aborted>())) {
   std::sort(aborted_.begin(), aborted_.end(),
             [](const Aborted& a, const Aborted& b) { return a.first_offset > b.first_offset; });
 }
@@ -64,10 +69,12 @@ SimConsumer::SimConsumer(SimClient& client, std::vector<PartitionName> partition
     : client_(client),
       options_(options),
       history_(history),
-      version_(static_cast<int16_t>(client.random().Between(options.rack.empty() ? 9 : 11, 17))),
-      sends_epoch_(client.random().Chance(0.7)),
+      version_(static_cast<int16_t>(
+          client.Choose(options.rack.empty() ? 9 : 11, 17, kSteadyFetchVersion))),
+      sends_epoch_(!client.is_steady() && client.random().Chance(0.7)),
       rack_(options.rack) {
-  for (PartitionName& partition : partitions) lanes_[std::move(partition)];
+  for (PartitionName& partition : partitions)
+    lanes_[std::move(partition)].position = options.on_log_start ? -1 : 0;
 }
 
 void SimConsumer::Start() {
@@ -75,9 +82,9 @@ void SimConsumer::Start() {
   client_.RefreshMetadata();
 }
 
-void SimConsumer::Rewind() {
+void SimConsumer::Rewind(int64_t offset) {
   for (auto& [name, lane] : lanes_) {
-    lane.position = 0;
+    lane.position = offset;
     ++lane.rewinds;
   }
 }
@@ -109,35 +116,68 @@ void SimConsumer::Pump() {
     const LeaderView* leader = client_.LeaderOf(name);
     if (leader == nullptr || client_.TopicId(name.topic) == nullptr) {
       leader_missing = true;
+      client_.OnOutcome({"no leader"});
       continue;
     }
     if (lane.preferred_replica >= 0 && client_.PeerOf(lane.preferred_replica) == nullptr)
       lane.preferred_replica = -1;
     const int32_t broker = lane.preferred_replica >= 0 ? lane.preferred_replica : leader->leader;
-    if (!busy_.contains(broker)) wanted[broker].push_back(name);
+    if (busy_.contains(broker)) continue;
+    lane.position < 0 ? AskForStart(broker, name) : wanted[broker].push_back(name);
   }
   if (leader_missing) client_.RefreshMetadata();
   for (const auto& [broker, partitions] : wanted) {
     FetchFrom(broker, partitions);
-    if (client_.random().Chance(kAskForLatest)) AskForLatest(broker, partitions);
+    if (!client_.is_steady() && client_.random().Chance(kAskForLatest))
+      AskForLatest(broker, partitions);
   }
+}
+
+kafka::ListOffsetsRequest SimConsumer::OffsetsRequest(const std::vector<PartitionName>& partitions,
+                                                      int64_t timestamp) const {
+  kafka::ListOffsetsRequest request;
+  request.replica_id = -1;  // no replica
+  for (const PartitionName& name : partitions) {
+    auto& topic = request.topics.emplace_back();
+    topic.name = name.topic;
+    auto& partition = topic.partitions.emplace_back();
+    partition.partition_index = name.index;
+    partition.current_leader_epoch = client_.LeaderOf(name)->epoch;
+    partition.timestamp = timestamp;
+  }
+  return request;
+}
+
+void SimConsumer::AskForStart(int32_t broker, const PartitionName& name) {
+  KafkaPeer* peer = client_.PeerOf(broker);
+  if (peer == nullptr) return client_.RefreshMetadata();
+  busy_.insert(broker);
+  const auto done = [this, broker, name](const absl::StatusOr<kafka::ListOffsetsResponse>& found) {
+    busy_.erase(broker);
+    int64_t& position = lanes_.at(name).position;
+    if (!found.ok()) {
+      client_.OnOutcome(ClientTrouble::OfFailure(found.status()));
+    } else if (position < 0 && found->topics.size() == 1 &&
+               found->topics[0].partitions.size() == 1) {
+      const auto& start = found->topics[0].partitions[0];
+      client_.OnOutcome(ClientTrouble::OfError(kafka::ErrorFromCode(start.error_code)));
+      if (start.error_code == 0 && start.offset >= 0)
+        options_.on_log_start(position = start.offset);
+    }
+    PumpSoon(Millis(position < 0 ? 50 : 0));
+  };
+  peer->Call(kListOffsetsVersion, OffsetsRequest({name}, kTimestampOfStart),
+             kConsumerRequestTimeout, done);
 }
 
 void SimConsumer::AskForLatest(int32_t broker, const std::vector<PartitionName>& partitions) {
   KafkaPeer* peer = client_.PeerOf(broker);
   if (peer == nullptr) return;
-  kafka::ListOffsetsRequest request;
-  request.replica_id = -1;  // no replica
+  const kafka::ListOffsetsRequest request = OffsetsRequest(partitions, kTimestampOfEnd);
   std::map<PartitionName, Asked> asked;
   for (const PartitionName& name : partitions) {
     const int32_t epoch = client_.LeaderOf(name)->epoch;
     asked[name] = {0, epoch, 0, history_.LatestFloor(name, epoch)};
-    auto& topic = request.topics.emplace_back();
-    topic.name = name.topic;
-    auto& partition = topic.partitions.emplace_back();
-    partition.partition_index = name.index;
-    partition.current_leader_epoch = epoch;
-    partition.timestamp = -1;  // the latest
   }
   peer->Call(kListOffsetsVersion, request, kConsumerRequestTimeout,
              [this, asked = std::move(asked)](absl::StatusOr<kafka::ListOffsetsResponse> response) {
@@ -168,11 +208,11 @@ void SimConsumer::FetchFrom(int32_t broker, const std::vector<PartitionName>& pa
   KafkaPeer* peer = client_.PeerOf(broker);
   if (peer == nullptr) return client_.RefreshMetadata();
   kafka::FetchRequest request;
-  request.max_wait_ms = kMaxWaitMs;
+  request.max_wait_ms = client_.is_steady() ? kSteadyMaxWaitMs : kMaxWaitMs;
   request.min_bytes = 1;
   request.max_bytes = 1 << 20;
   request.rack_id = rack_;
-  request.isolation_level = options_.on_committed ? 1 : 0;
+  request.isolation_level = options_.on_committed && !options_.reads_uncommitted ? 1 : 0;
   std::map<PartitionName, Asked> asked;
   for (const PartitionName& name : partitions) {
     const Lane& lane = lanes_.at(name);
@@ -182,7 +222,7 @@ void SimConsumer::FetchFrom(int32_t broker, const std::vector<PartitionName>& pa
     auto& partition = topic.partitions.emplace_back();
     partition.partition = name.index;
     partition.fetch_offset = lane.position;
-    partition.partition_max_bytes = 64 << 10;
+    partition.partition_max_bytes = client_.is_steady() ? request.max_bytes : 64 << 10;
     asked[name] = {lane.rewinds, client_.LeaderOf(name)->epoch, lane.position, -1};
     if (sends_epoch_) partition.current_leader_epoch = asked[name].epoch;
   }
@@ -192,6 +232,9 @@ void SimConsumer::FetchFrom(int32_t broker, const std::vector<PartitionName>& pa
               asked = std::move(asked)](const absl::StatusOr<kafka::FetchResponse>& response) {
                busy_.erase(broker);
                if (!response.ok() || response->error_code != 0) {
+                 client_.OnOutcome(response.ok() ? ClientTrouble::OfError(
+                                                       kafka::ErrorFromCode(response->error_code))
+                                                 : ClientTrouble::OfFailure(response.status()));
                  ReturnToLeaders(asked);
                  client_.RefreshMetadata();
                  return PumpSoon(Millis(50));
@@ -207,6 +250,9 @@ void SimConsumer::ReturnToLeaders(const std::map<PartitionName, Asked>& asked) {
 void SimConsumer::OnFetched(int32_t broker, const kafka::FetchResponse& response,
                             const std::map<PartitionName, Asked>& asked) {
   bool failed = false;
+  // A broker that throttles a consumer sends an empty response.
+  KafkaError outcome =
+      response.responses.empty() ? KafkaError::kThrottlingQuotaExceeded : KafkaError::kNone;
   for (const auto& topic : response.responses) {
     for (const auto& partition : topic.partitions) {
       const PartitionName name{
@@ -224,9 +270,11 @@ void SimConsumer::OnFetched(int32_t broker, const kafka::FetchResponse& response
       if (const KafkaError error = kafka::ErrorFromCode(partition.error_code);
           error != KafkaError::kNone) {
         failed = true;
+        outcome = error;
         if (error == KafkaError::kKafkaStorageError) lane.storage_error_at = it->second.position;
         lane.preferred_replica = -1;
         JudgeRefusal(broker, name, it->second, error);
+        if (error == KafkaError::kOffsetOutOfRange && options_.on_log_start) lane.position = -1;
         continue;
       }
       if (partition.preferred_read_replica >= 0) {
@@ -239,11 +287,13 @@ void SimConsumer::OnFetched(int32_t broker, const kafka::FetchResponse& response
         history_.OnCommittedUpTo(name, it->second.epoch, partition.high_watermark);
       }
       if (it->second.rewinds != lane.rewinds || partition.records.empty()) continue;
-      OnRecords(name, lane, it->second.position, partition.records.bytes().view(),
-                AbortedProducers(partition.aborted_transactions.value_or(
-                    std::vector<AbortedProducers::Aborted>())));
+      if (!OnRecords(name, lane, it->second.position, partition.records.bytes().view(),
+                     AbortedProducers(partition.aborted_transactions))) {
+        outcome = KafkaError::kCorruptMessage;
+      }
     }
   }
+  client_.OnOutcome(ClientTrouble::OfError(outcome), response.throttle_time_ms);
   if (failed) client_.RefreshMetadata();
   PumpSoon(failed ? Millis(30) : options_.pause);
 }
@@ -262,24 +312,25 @@ void SimConsumer::JudgeRefusal(int32_t broker, const PartitionName& name, const 
                      {name, lane.position});
 }
 
-void SimConsumer::OnRecords(const PartitionName& name, Lane& lane, int64_t asked,
+bool SimConsumer::OnRecords(const PartitionName& name, Lane& lane, int64_t asked,
                             std::string_view bytes, AbortedProducers aborted) {
   while (!bytes.empty()) {
     const auto batch = RecordBatchView::Parse(bytes);
     if (!batch.ok()) {
       // The last one may be cut short.
-      if (bytes.size() < kBatchHeaderBytes || RecordBatchView::ParseHeader(bytes).ok()) return;
-      return history_.OnOutrage("integrity",
-                                absl::StrFormat("%s: the batch at offset %d has a corrupt header",
-                                                name.ToString(), asked),
-                                {name, asked});
+      if (bytes.size() < kBatchHeaderBytes || RecordBatchView::ParseHeader(bytes).ok()) return true;
+      history_.OnOutrage("integrity",
+                         absl::StrFormat("%s: the batch at offset %d has a corrupt header",
+                                         name.ToString(), asked),
+                         {name, asked});
+      return false;
     }
     if (!(options_.skips_crc && options_.skips_crc(name)) && !batch->VerifyCrc()) {
       history_.OnOutrage("integrity",
                          absl::StrFormat("%s: a batch at offset %d has a bad CRC", name.ToString(),
                                          batch->base_offset().value()),
                          {name, batch->base_offset().value()});
-      return;
+      return false;
     }
     bytes.remove_prefix(static_cast<size_t>(batch->size_bytes()));
     if (batch->last_offset().value() < asked) {
@@ -293,9 +344,11 @@ void SimConsumer::OnRecords(const PartitionName& name, Lane& lane, int64_t asked
     lane.newest_epoch = std::max(lane.newest_epoch, batch->leader_epoch().value());
     const bool counts = aborted.Counts(*batch);
     auto records = RecordIterator::Open(*batch);
-    while (records.ok()) {
+    if (!records.ok()) return false;
+    while (true) {
       const auto record = records->Next();
-      if (!record.ok() || !record->has_value()) break;
+      if (!record.ok()) return false;
+      if (!record->has_value()) break;
       const int64_t offset = (*record)->offset.value();
       if (offset < lane.position) continue;
       if (offset > lane.position && !options_.compacted) {
@@ -331,6 +384,7 @@ void SimConsumer::OnRecords(const PartitionName& name, Lane& lane, int64_t asked
     }
     if (options_.compacted) lane.position = std::max(lane.position, asked);
   }
+  return true;
 }
 
 }  // namespace quorate::sim

@@ -2,8 +2,8 @@
 //
 // SimConsumer: reads partitions from their leaders or preferred replicas, from the start, and
 // reports every record. It never sees a gap, what it had before, an offset that is gone, or bytes
-// that nobody wrote, or else reports an outrage. Now and then it asks leaders for their latest
-// offsets.
+// that nobody wrote, or else reports an outrage. At a provoking pace, it now and then asks
+// leaders for their latest offsets.
 #pragma once
 
 #include <cstdint>
@@ -35,13 +35,17 @@ struct ConsumerOptions {
   std::string rack = {};   // client.rack
   // Where it returns true, the consumer checks no CRC, as librdkafka by default.
   std::function<bool(const PartitionName&)> skips_crc = {};
+  bool reads_uncommitted = false;  // although `on_committed` is set
+  // Set: it begins at the log start offset, and again whenever its position is out of range. It
+  // hears of that offset each time.
+  std::function<void(int64_t offset)> on_log_start = {};
 };
 
 // Knows whose records do not count within one answer to a reader of committed records.
 class AbortedProducers {
  public:
   using Aborted = kafka::FetchResponse::AbortedTransaction;
-  explicit AbortedProducers(std::vector<Aborted> aborted);
+  explicit AbortedProducers(const std::optional<std::vector<Aborted>>& aborted);
   // Whether the records of `batch`, the next one, count. Control batches have none.
   bool Counts(const RecordBatchView& batch);
 
@@ -58,8 +62,8 @@ class SimConsumer {
   SimClient& client() { return client_; }
   void Start();
   void Stop() { stopped_ = true; }
-  // Begins anew at offset 0 everywhere.
-  void Rewind();
+  // Begins anew at this offset everywhere.
+  void Rewind(int64_t offset = 0);
   // REQUIRES: the consumer was made with a rack.
   void SetRack(std::string rack) { rack_ = std::move(rack); }
   // The broker that it was sent to; -1: it reads from the leader.
@@ -99,7 +103,7 @@ class SimConsumer {
     int64_t floor = -1;  // History::LatestFloor
   };
   struct Lane {
-    int64_t position = 0;
+    int64_t position = 0;  // -1: the log start offset, which it has yet to ask for
     int64_t high_watermark = -1;
     int64_t last_stable_offset = -1;
     int32_t preferred_replica = -1;  // until an error
@@ -118,10 +122,14 @@ class SimConsumer {
   // An outrage, unless failures explain it.
   void JudgeRefusal(int32_t broker, const PartitionName& name, const Asked& asked,
                     kafka::KafkaError error);
+  kafka::ListOffsetsRequest OffsetsRequest(const std::vector<PartitionName>& partitions,
+                                           int64_t timestamp) const;
+  void AskForStart(int32_t broker, const PartitionName& name);
   void AskForLatest(int32_t broker, const std::vector<PartitionName>& partitions);
   void OnLatest(const kafka::ListOffsetsResponse& response,
                 const std::map<PartitionName, Asked>& asked);
-  void OnRecords(const PartitionName& name, Lane& lane, int64_t asked, std::string_view bytes,
+  // Returns false at a corrupt batch.
+  bool OnRecords(const PartitionName& name, Lane& lane, int64_t asked, std::string_view bytes,
                  AbortedProducers aborted);
 
   SimClient& client_;

@@ -38,6 +38,7 @@ SimGroupMember::SimGroupMember(SimClient& client, const GroupMemberOptions& opti
       alone_(options.alone),
       session_ms_(options.session_ms),
       stable_(options.stable),
+      next_offset_(options.next_offset),
       partitions_(std::move(partitions)),
       history_(history),
       groups_(groups) {}
@@ -81,13 +82,15 @@ void SimGroupMember::Call(int16_t version, const Request& request,
                       [this, attempt = attempt_, then = std::move(then)](
                           absl::StatusOr<kafka::ResponseTo<Request>> response) {
                         if (attempt != attempt_) return;
-                        if (!response.ok()) return StartOver(response.status());
-                        then(*response);
+                        if (response.ok()) return then(*response);
+                        client_.OnOutcome(ClientTrouble::OfFailure(response.status()));
+                        StartOver(response.status());
                       });
 }
 
 void SimGroupMember::OnError(const char* what, KafkaError error) {
   last_error_ = absl::StrFormat("%s: %s", what, kafka::Name(error));
+  client_.OnOutcome(ClientTrouble::OfError(error));
   const bool unstable = stable_ && error == KafkaError::kUnstableOffsetCommit;
   if (unstable) return StartOver(absl::OkStatus());
   switch (error) {
@@ -231,10 +234,12 @@ void SimGroupMember::OnCommitted(const kafka::OffsetFetchResponse& response,
       audited_.insert(name);
     }
   }
-  Work();
+  const std::optional<int64_t> offset = next_offset_ ? next_offset_() : std::nullopt;
+  offset.has_value() ? Commit(offset) : Work();
 }
 
 void SimGroupMember::Work() {
+  if (next_offset_) return Next(kSteadyPause, [this] { FetchCommitted(); });
   const int64_t pause_high = alone_ ? 60'000 : 400'000;
   Next(Micros(client_.random().Between(20'000, pause_high)), [this] {
     if (owned_.empty() || client_.random().Chance(0.3)) {
@@ -258,13 +263,13 @@ void SimGroupMember::Heartbeat() {
   });
 }
 
-void SimGroupMember::Commit() {
+void SimGroupMember::Commit(std::optional<int64_t> offset) {
   kafka::OffsetCommitRequest request;
   request.group_id = group_;
   request.generation_id_or_member_epoch = generation_;
   request.member_id = member_;
   for (auto& [name, committed] : owned_) {
-    ++committed;
+    committed = offset.value_or(committed + 1);
     auto& topic = request.topics.emplace_back();
     topic.name = name.topic;
     auto& partition = topic.partitions.emplace_back();
@@ -286,6 +291,7 @@ void SimGroupMember::Commit() {
       }
     }
     if (error != KafkaError::kNone) return OnError("a commit", error);
+    client_.OnOutcome({});
     ReportHolding();
     Work();
   });

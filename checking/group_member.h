@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -33,16 +34,24 @@ struct GroupMemberOptions {
   // Asks for stable offsets, as consumers do. Without that Apache Kafka's new coordinator answers
   // by the high watermark that it knows, which may lack the last commit for a moment.
   bool stable = false;
+  // Of a member that is alone, at a steady pace. It reads the committed offset before each commit,
+  // and then commits what this returns, if anything.
+  std::function<std::optional<int64_t>()> next_offset = nullptr;
 };
 
 class SimGroupMember {
  public:
+  // Between two commits. Azure Event Hubs allows four a second.
+  static constexpr Micros kSteadyPause = Millis(250);
+
   SimGroupMember(SimClient& client, const GroupMemberOptions& options,
                  std::vector<PartitionName> partitions, History& history, GroupHistory& groups);
 
   SimClient& client() { return client_; }
   const std::string& group() const { return group_; }
   void Start();
+  // Takes no further step.
+  void Halt() { ++attempt_; }
   // Joins anew and reads again what is committed for all it then owns.
   void Audit();
   // Partitions whose committed offset it read since it started, or since Audit.
@@ -64,7 +73,8 @@ class SimGroupMember {
                    const std::map<PartitionName, int64_t>& floors);
   void Work();
   void Heartbeat();
-  void Commit();
+  // Without `offset`, each partition gets its next number.
+  void Commit(std::optional<int64_t> offset = std::nullopt);
   void ReportHolding();
   // The answer to a call has an error: goes on where that leaves it.
   void OnError(const char* what, kafka::KafkaError error);
@@ -79,6 +89,7 @@ class SimGroupMember {
   const bool alone_;
   const int32_t session_ms_;
   const bool stable_;
+  const std::function<std::optional<int64_t>()> next_offset_;
   const std::vector<PartitionName> partitions_;
   History& history_;
   GroupHistory& groups_;

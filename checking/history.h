@@ -14,6 +14,8 @@ class History {
   virtual void OnSend(const PartitionName& partition, const RecordName& record) = 0;
   // `offset` is -1 if the broker did not know it any more.
   virtual void OnAck(const PartitionName& partition, const RecordName& record, int64_t offset) = 0;
+  // A steady producer has given up the records [first, end). They may still arrive.
+  virtual void OnAbandoned(int64_t /*first*/, int64_t /*end*/) {}
   // `reader` names the consumer; `last` is the final read of a run, from the start.
   virtual void OnRead(const std::string& reader, bool last, const PartitionName& partition,
                       int64_t offset, const RecordName& record) = 0;

@@ -98,7 +98,7 @@ void KafkaPeer::Sent(size_t size) {
 
 void KafkaPeer::Expect(Patience patience) {
   if (broken()) return;
-  patience.time *= patience_factor;
+  patience.time = std::max(patience.time * patience_factor, min_timeout);
   deadlines_.push_back({loop_->Now() + patience.time, patience.overdue_then});
   if (timer_ == TimerId::kNone) {
     timer_ = loop_->RunAfter(patience.time, [this] { CheckDeadlines(); });

@@ -85,6 +85,7 @@ class KafkaPeer {
   void Close() { connection_.Fail(absl::CancelledError("closed by the client")); }
 
   int patience_factor = 1;  // of all timeouts of calls
+  Micros min_timeout{0};
   // Called when an answer does not come in time on a connection that is open; may be empty.
   std::function<void()> on_overdue;
   // Called when the broker sent what answers no request, or another one; may be empty.
@@ -95,6 +96,8 @@ class KafkaPeer {
   bool broken() const { return !connection_.failure().ok(); }
   bool connected() const { return connected_; }  // also if it broke since
   bool is_negotiating() const { return is_negotiating_; }
+  // Whether a call has been sent, and waits for its response.
+  bool is_busy() const { return !is_negotiating_ && !deadlines_.empty(); }
 
  private:
   struct Deadline {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <tuple>
 #include <utility>
 
 #include "absl/strings/str_format.h"
@@ -21,6 +22,7 @@ using kafka::KafkaError;
 constexpr size_t kMaxInFlight = 3;
 constexpr Micros kRequestTimeout = std::chrono::seconds(4);
 constexpr int32_t kAckTimeoutMs = 1500;
+constexpr int16_t kSteadyProduceVersion = 11;  // Every cluster has it, or an earlier one like it.
 
 // Errors that a cluster under faults may give; the batch is sent again.
 bool MayHappen(KafkaError error) {
@@ -50,7 +52,7 @@ SimProducer::SimProducer(int32_t id, SimClient& client, std::vector<PartitionNam
       client_(client),
       options_(options),
       history_(history),
-      version_(static_cast<int16_t>(client.random().Between(9, 13))) {
+      version_(static_cast<int16_t>(client.Choose(9, 13, kSteadyProduceVersion))) {
   for (PartitionName& partition : partitions) {
     lanes_.emplace_back().partition = std::move(partition);
   }
@@ -88,30 +90,38 @@ std::vector<PartitionName> SimProducer::Ended() const {
 }
 
 void SimProducer::AskForId() {
+  if (!is_idempotent_) return;
   kafka::InitProducerIdRequest request;
   request.transactional_id.reset();
   request.transaction_timeout_ms = 60000;
-  client_.AnyPeer()->Call(
-      4, request, kRequestTimeout, [this](absl::StatusOr<kafka::InitProducerIdResponse> response) {
-        if (!response.ok() || response->error_code != 0) {
-          if (response.ok() &&
-              response->error_code != kafka::Code(KafkaError::kCoordinatorLoadInProgress)) {
-            history_.OnOutrage(
-                "producer",
-                absl::StrFormat("no producer id: %s",
-                                kafka::Name(kafka::ErrorFromCode(response->error_code))),
-                {});
-          }
-          client_.loop().RunAfter(Millis(50), [this] { AskForId(); });
-          return;
-        }
-        history_.OnProducerId(response->producer_id);
-        AskAgainLater();
-        if (producer_id_ >= 0) return;
-        producer_id_ = response->producer_id;
-        producer_epoch_ = response->producer_epoch;
-        MakeSome();
-      });
+  // A steady producer measures its partition's leader, and must wait for no other broker.
+  const LeaderView* const leader =
+      client_.is_steady() ? client_.LeaderOf(lanes_.front().partition) : nullptr;
+  (leader != nullptr ? client_.PeerOf(leader->leader) : client_.AnyPeer())
+      ->Call(4, request, kRequestTimeout,
+             [this](absl::StatusOr<kafka::InitProducerIdResponse> response) {
+               if (!response.ok() || response->error_code != 0) {
+                 client_.OnOutcome(response.ok() ? ClientTrouble::OfError(
+                                                       kafka::ErrorFromCode(response->error_code))
+                                                 : ClientTrouble::OfFailure(response.status()));
+                 if (response.ok() &&
+                     response->error_code != kafka::Code(KafkaError::kCoordinatorLoadInProgress)) {
+                   history_.OnOutrage(
+                       "producer",
+                       absl::StrFormat("no producer id: %s",
+                                       kafka::Name(kafka::ErrorFromCode(response->error_code))),
+                       {});
+                 }
+                 client_.loop().RunAfter(Millis(50), [this] { AskForId(); });
+                 return;
+               }
+               history_.OnProducerId(response->producer_id);
+               if (!client_.is_steady()) AskAgainLater();
+               if (producer_id_ >= 0) return;
+               producer_id_ = response->producer_id;
+               producer_epoch_ = response->producer_epoch;
+               if (!client_.is_steady()) MakeSome();
+             });
 }
 
 // Further ids are not used: only to see that none is given out twice (invariant I29).
@@ -130,32 +140,46 @@ void SimProducer::MakeSome() {
       [this] { MakeSome(); });
   Lane& lane = lanes_[random.Below(lanes_.size())];
   for (int64_t i = random.Between(1, options_.max_burst); i > 0; --i) {
-    if (!paused_ && !lane.ended && lane.batches.size() < options_.max_queued) MakeOne(lane);
+    if (!paused_ && !lane.ended && lane.batches.size() < options_.max_queued)
+      MakeOne(lane, random.Between(1, static_cast<int64_t>(options_.max_records)));
   }
   PumpSoon(Micros(0));
 }
 
-void SimProducer::MakeOne(Lane& lane) {
+bool SimProducer::Send(int32_t count) {
+  QCHECK(client_.is_steady() && lanes_.size() == 1);
+  if (!Idle() || (is_idempotent_ && producer_id_ < 0)) return false;
+  MakeOne(lanes_.front(), count);
+  PumpSoon(Micros(0));
+  return true;
+}
+
+void SimProducer::MakeOne(Lane& lane, int64_t count) {
   Random& random = client_.random();
   BatchOptions batch_options;
-  batch_options.producer_id = ProducerId(producer_id_);
-  batch_options.producer_epoch = ProducerEpoch(producer_epoch_);
-  batch_options.base_sequence = lane.next_sequence;
+  if (is_idempotent_) {
+    batch_options.producer_id = ProducerId(producer_id_);
+    batch_options.producer_epoch = ProducerEpoch(producer_epoch_);
+    batch_options.base_sequence = lane.next_sequence;
+  }
   RecordBatchBuilder builder(batch_options);
   auto batch = std::make_shared<Batch>();
   batch->first_number = lane.next_number;
   batch->base_sequence = lane.next_sequence;
-  batch->count =
-      static_cast<int32_t>(random.Between(1, static_cast<int64_t>(options_.max_records)));
+  batch->count = static_cast<int32_t>(count);
   for (int32_t i = 0; i < batch->count; ++i) {
     const RecordName name{id_, lane.next_number++};
-    // Now and then a large one, so that segments and pages fill.
-    const size_t filler = random.Below(random.Chance(0.02) ? 9000 : options_.max_filler + 1);
     const WallMillis now = client_.loop().clock().WallNow();
-    (options_.keyed ? AddKeyedRecord : AddRecord)(lane.partition, name, filler, now, &builder);
+    if (options_.make_record) {
+      options_.make_record(name.number, now, &builder);
+    } else {
+      // Now and then a large one, so that segments and pages fill.
+      const size_t filler = random.Below(random.Chance(0.02) ? 9000 : options_.max_filler + 1);
+      (options_.keyed ? AddKeyedRecord : AddRecord)(lane.partition, name, filler, now, &builder);
+    }
     history_.OnSend(lane.partition, name);
   }
-  lane.next_sequence += batch->count;
+  lane.next_sequence = static_cast<int32_t>((lane.next_sequence + count) & INT32_MAX);
   batch->bytes = builder.Build();
   lane.batches.push_back(std::move(batch));
 }
@@ -194,6 +218,7 @@ void SimProducer::Pump() {
     const LeaderView* leader = client_.LeaderOf(lane.partition);
     if (leader == nullptr || client_.TopicId(lane.partition.topic) == nullptr) {
       leader_missing = true;
+      client_.OnOutcome({"no leader"});
       continue;
     }
     if (lane.outstanding > 0 && lane.target != leader->leader) continue;
@@ -207,7 +232,7 @@ void SimProducer::SendTo(int32_t broker, const std::vector<size_t>& lanes) {
   KafkaPeer* peer = client_.PeerOf(broker);
   if (peer == nullptr) return client_.RefreshMetadata();
   kafka::ProduceRequest request;
-  request.acks = -1;
+  request.acks = options_.acks;
   request.timeout_ms = client_.Stretched(kAckTimeoutMs);
   std::vector<Sent> sent;
   std::map<Uuid, std::string> names;  // an id may be another topic's by the time of the answer
@@ -254,11 +279,17 @@ void SimProducer::SendTo(int32_t broker, const std::vector<size_t>& lanes) {
             history_.OnOutrage("protocol", "a produce response leaves out " + partition.ToString(),
                                {partition});
           }
-          if (it == outcomes.end()) {
-            OnAnswer(one, kafka::Code(KafkaError::kNetworkException), -1);
-          } else {
-            OnAnswer(one, it->second.first, it->second.second);
-          }
+          auto [code, offset] =
+              it == outcomes.end()
+                  ? std::pair(kafka::Code(KafkaError::kNetworkException), int64_t{-1})
+                  : it->second;
+          // Clients take "it is there already, I have forgotten where" for a success.
+          if (code == kafka::Code(KafkaError::kDuplicateSequenceNumber))
+            std::tie(code, offset) = std::pair(0, -1);
+          response.ok() ? client_.OnOutcome(ClientTrouble::OfError(kafka::ErrorFromCode(code)),
+                                            response->throttle_time_ms)
+                        : client_.OnOutcome(ClientTrouble::OfFailure(response.status()));
+          OnAnswer(one, code, offset);
         }
         PumpSoon(Micros(0));
       });
@@ -270,16 +301,14 @@ void SimProducer::OnAnswer(const Sent& sent, int16_t code, int64_t base_offset) 
   --lane.outstanding;
   lane.last_error = code;
   const KafkaError error = kafka::ErrorFromCode(code);
-  // Clients take "it is there already, I have forgotten where" for a success.
-  const bool somewhere = error == KafkaError::kDuplicateSequenceNumber;
-  if (error == KafkaError::kNone || somewhere) {
+  if (error == KafkaError::kNone) {
     lane.failures = 0;
     if (!sent.batch->acked) {
       sent.batch->acked = true;
       lane.acked_ahead |= lane.batches.empty() || sent.batch != lane.batches.front();
       for (int32_t i = 0; i < sent.batch->count; ++i) {
         history_.OnAck(lane.partition, {id_, sent.batch->first_number + i},
-                       somewhere ? -1 : base_offset + i);
+                       base_offset < 0 ? -1 : base_offset + i);
       }
       acked_ += static_cast<uint64_t>(sent.batch->count);
     }
@@ -312,7 +341,17 @@ void SimProducer::OnAnswer(const Sent& sent, int16_t code, int64_t base_offset) 
                         id_, kafka::Name(error)),
         {lane.partition});
   }
+  // After a loss, for example, the leader rejects this producer's sequence numbers.
+  if (client_.is_steady() && (!is_idempotent_ || !kafka::IsRetriable(error))) Abandon(lane);
   Retry(lane);
+}
+
+void SimProducer::Abandon(Lane& lane) {
+  history_.OnAbandoned(lane.batches.front()->first_number, lane.next_number);
+  lane.batches.clear();
+  lane.next_sequence = 0;
+  producer_id_ = -1;
+  AskForId();
 }
 
 void SimProducer::Retry(Lane& lane) {
@@ -320,7 +359,8 @@ void SimProducer::Retry(Lane& lane) {
   // Longer each time, as clients do it (KIP-580); what was under way together failed once.
   const int64_t doublings = std::min(lane.failures, 5);
   if (!std::exchange(lane.rewind, true)) ++lane.failures;
-  const Micros pause(client_.random().Between(5'000, 40'000 << doublings));
+  const Micros pause(
+      client_.Choose(5'000, 40'000 << doublings, /*steady=*/doublings < 5 ? 20'000 : 100'000));
   lane.not_before = client_.loop().Now() + pause;
   client_.RefreshMetadata();
   PumpSoon(pause);

@@ -3,6 +3,10 @@
 // SimProducer: an idempotent producer with acks=all that never gives up on a batch: it sends each
 // again, with the same sequence number, until it is acknowledged. Up to three batches of a
 // partition are under way at once. What a broker may never answer to that is an outrage.
+//
+// At a steady pace it has one partition, and its owner calls Send for each batch. It abandons a
+// batch after an error that no retry mends, and without idempotence after any, because a retry
+// could duplicate it.
 #pragma once
 
 #include <cstdint>
@@ -12,6 +16,7 @@
 #include <vector>
 
 #include "checking/history.h"
+#include "checking/sent_record.h"
 #include "checking/sim_client.h"
 
 namespace quorate::sim {
@@ -29,6 +34,9 @@ struct ProducerOptions {
   // Nothing is sent behind a batch that is sent again, as by Java's client: brokers promise to know
   // only the last five batches of a producer.
   bool repeats_alone = false;
+  // These two are for a steady pace.
+  int16_t acks = -1;  // or 1, which turns idempotence off
+  RecordMaker make_record = nullptr;
 };
 
 class SimProducer {
@@ -37,6 +45,11 @@ class SimProducer {
               const ProducerOptions& options, History& history);
 
   void Start();
+  // At a steady pace: sends a batch of `count` records, or returns false if it has to wait.
+  bool Send(int32_t count);
+  // For a cluster that does not allow idempotence. REQUIRES: a request has just failed.
+  void GiveUpIdempotence() { is_idempotent_ = false; }
+  bool is_idempotent() const { return is_idempotent_; }
   // Makes no more records; those made are still sent.
   void Stop() { stopped_ = true; }
   // Makes no records for a while.
@@ -87,12 +100,13 @@ class SimProducer {
   void AskForId();
   void AskAgainLater();
   void MakeSome();
-  void MakeOne(Lane& lane);
+  void MakeOne(Lane& lane, int64_t count);
   void Pump();
   size_t MostInFlight(const Lane& lane) const;
   void PumpSoon(Micros delay);
   void SendTo(int32_t broker, const std::vector<size_t>& lanes);
   void OnAnswer(const Sent& sent, int16_t error, int64_t base_offset);
+  void Abandon(Lane& lane);
   void Retry(Lane& lane);
 
   const int32_t id_;
@@ -103,6 +117,7 @@ class SimProducer {
   std::vector<Lane> lanes_;
   int64_t producer_id_ = -1;
   int16_t producer_epoch_ = -1;
+  bool is_idempotent_ = options_.acks == -1;
   bool stopped_ = false;
   bool paused_ = false;
   bool pump_posted_ = false;

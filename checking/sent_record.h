@@ -1,6 +1,8 @@
 // checking/sent_record.h
 #pragma once
 
+#include <cstdint>
+#include <functional>
 #include <optional>
 
 #include "base/clock.h"
@@ -9,6 +11,10 @@
 #include "storage/records/record_iterator.h"
 
 namespace quorate::sim {
+
+// Adds a client's record with this number to a batch, in place of the usual one.
+using RecordMaker =
+    std::function<void(int64_t number, WallMillis now, RecordBatchBuilder* builder)>;
 
 // Adds the record `name` of `partition` to a batch: MakeValue's value, the name as its key, and its
 // timestamp in a header. So each part says what the others have to be.

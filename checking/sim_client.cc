@@ -25,17 +25,17 @@ SimClient::SimClient(const ClientGround& ground, std::string name, std::vector<E
       topics_(std::move(topics)) {}
 
 const LeaderView* SimClient::LeaderOf(const PartitionName& partition) const {
-  const auto it = leaders_.find(partition);
-  return it == leaders_.end() || it->second.leader < 0 ? nullptr : &it->second;
+  const auto it = known().leaders.find(partition);
+  return it == known().leaders.end() || it->second.leader < 0 ? nullptr : &it->second;
 }
 
 const Uuid* SimClient::TopicId(const std::string& topic) const {
-  const auto it = topic_ids_.find(topic);
-  return it == topic_ids_.end() ? nullptr : &it->second;
+  const auto it = known().topic_ids.find(topic);
+  return it == known().topic_ids.end() ? nullptr : &it->second;
 }
 
 std::string SimClient::TopicName(const Uuid& id) const {
-  for (const auto& [name, known] : topic_ids_) {
+  for (const auto& [name, known] : known().topic_ids) {
     if (known == id) return name;
   }
   return "";
@@ -43,7 +43,7 @@ std::string SimClient::TopicName(const Uuid& id) const {
 
 // As reconnect.backoff.ms and reconnect.backoff.max.ms of real clients, with a lower maximum.
 Micros SimClient::ReconnectDelay(int failures) {
-  if (failures == 0) return Micros(0);
+  if (failures == 0 || ground_.watched != nullptr) return Micros(0);
   const int64_t high = kReconnectLow.count() << std::min(failures - 1, 3);
   return Micros(random().Between(high / 2, high));
 }
@@ -59,6 +59,7 @@ KafkaPeer* SimClient::PeerAt(const Endpoint& at) {
     peer = std::make_unique<KafkaPeer>(&loop(), &ground_.network, at, name(),
                                        ReconnectDelay(failures), ground_.versions);
     peer->patience_factor = ground_.patience;
+    if (is_steady()) peer->min_timeout = Millis(kStockTimeoutMs);
     peer->on_overdue = [this] {
       if (on_overdue) on_overdue();
     };
@@ -73,20 +74,47 @@ KafkaPeer* SimClient::PeerAt(const Endpoint& at) {
 }
 
 KafkaPeer* SimClient::PeerOf(int32_t broker) {
-  const auto it = brokers_.find(broker);
-  return it == brokers_.end() ? nullptr : PeerAt(it->second);
+  const auto it = known().brokers.find(broker);
+  return it == known().brokers.end() ? nullptr : PeerAt(it->second);
 }
 
-KafkaPeer* SimClient::AnyPeer() { return PeerAt(bootstrap_[random().Below(bootstrap_.size())]); }
+KafkaPeer* SimClient::AnyPeer() {
+  const std::vector<Endpoint>& all = known().responding.empty() ? bootstrap_ : known().responding;
+  return PeerAt(all[random().Below(all.size())]);
+}
+
+bool SimClient::IsBroken(const Endpoint& at) const {
+  return peers_.contains(at) && peers_.at(at).peer->broken();
+}
+
+void SimClient::KeepOnlyLeaderOf(const PartitionName& partition) {
+  const LeaderView* const view = LeaderOf(partition);
+  const auto leader = known().brokers.find(view == nullptr ? -1 : view->leader);
+  for (const auto& [at, broker] : peers_) {
+    const bool is_leader = leader != known().brokers.end() && leader->second == at;
+    if (!is_leader && !broker.peer->is_busy()) broker.peer->Close();
+  }
+}
+
+void SimClient::OnOutcome(ClientTrouble trouble, int32_t throttle_time_ms) {
+  trouble_ = std::move(trouble);
+  throttle_time_ = Millis(throttle_time_ms);
+  if (on_outcome) on_outcome();
+}
 
 void SimClient::RefreshMetadata() {
   if (asking_) return;
   asking_ = true;
-  const Micros pause(random().Between(1000, kMetadataPause.count()));
+  const Micros pause(Choose(1000, kMetadataPause.count(), /*steady=*/20'000));
   loop().RunAfter(pause, [this] { AskForMetadata(); });
 }
 
 void SimClient::AskForMetadata() {
+  if (ground_.watched != nullptr) {
+    asking_ = false;
+    for (const auto& listener : listeners_) listener();
+    return;
+  }
   kafka::MetadataRequest request;
   request.topics.emplace();
   for (const std::string& topic : topics_) request.topics->emplace_back().name = topic;
@@ -96,15 +124,15 @@ void SimClient::AskForMetadata() {
                     asking_ = false;
                     if (!response.ok()) return RefreshMetadata();
                     for (const auto& broker : response->brokers) {
-                      brokers_[broker.node_id] = {broker.host, broker.port};
+                      own_.brokers[broker.node_id] = {broker.host, broker.port};
                     }
                     for (const auto& topic : response->topics) {
                       if (topic.error_code != 0 || !topic.name) continue;
                       // A topic that was made anew counts its epochs anew.
-                      const bool is_new =
-                          std::exchange(topic_ids_[*topic.name], topic.topic_id) != topic.topic_id;
+                      const bool is_new = std::exchange(own_.topic_ids[*topic.name],
+                                                        topic.topic_id) != topic.topic_id;
                       for (const auto& partition : topic.partitions) {
-                        LeaderView& view = leaders_[{*topic.name, partition.partition_index}];
+                        LeaderView& view = own_.leaders[{*topic.name, partition.partition_index}];
                         // A broker behind the others may tell old news.
                         if (!is_new && partition.leader_epoch < view.epoch) continue;
                         view = {partition.leader_id, partition.leader_epoch};

@@ -1,9 +1,9 @@
 // checking/sim_client.h
 //
-// SimClient: what all simulated clients share: connections to the brokers, and the cluster's
-// metadata, refreshed when somebody finds it stale.
+// SimClient: what all checking clients share: their pace, connections to the brokers, the outcome
+// of the last request, and the cluster's metadata, refreshed when somebody finds it stale.
 //
-// Everything happens on its loop, which is that of a simulated process, or a real one (sim/live).
+// Everything happens on its loop, which is that of a simulated process, or a real one.
 #pragma once
 
 #include <cstdint>
@@ -17,6 +17,7 @@
 #include "base/network.h"
 #include "base/random.h"
 #include "base/uuid.h"
+#include "checking/client_trouble.h"
 #include "checking/kafka_peer.h"
 #include "checking/record_name.h"
 
@@ -26,6 +27,30 @@ class EventLoop;
 
 namespace quorate::sim {
 
+struct LeaderView {
+  int32_t leader = -1;
+  int32_t epoch = -1;
+};
+
+// The metadata that a client works with.
+struct KnownCluster {
+  std::map<int32_t, Endpoint> brokers;
+  std::map<PartitionName, LeaderView> leaders;
+  std::map<std::string, Uuid> topic_ids;
+  std::vector<Endpoint> responding;  // empty: unknown
+};
+
+enum class Pace {
+  // Bursts, short timeouts, random versions and unusual requests, which provoke a cluster's bugs.
+  kProvoking,
+  // The timeouts of stock clients and one request at a time, which measure what users would see.
+  kSteady,
+};
+
+// request.timeout.ms of Java's clients and librdkafka. With a shorter one, a steady client would
+// leave a silent broker earlier than they do, and report too short a gap.
+inline constexpr int32_t kStockTimeoutMs = 30'000;
+
 // What a client stands on; all outlive it.
 struct ClientGround {
   EventLoop& loop;
@@ -34,11 +59,10 @@ struct ClientGround {
   int patience = 1;  // the factor of its timeouts
   KafkaPeer::Versions versions = KafkaPeer::Versions::kAsGiven;
   bool has_transactions_v2 = true;  // the cluster has finalized transaction.version 2
-};
-
-struct LeaderView {
-  int32_t leader = -1;
-  int32_t epoch = -1;
+  Pace pace = Pace::kProvoking;
+  // If set, its owner keeps it up to date, and the client neither requests metadata nor delays
+  // its reconnects.
+  const KnownCluster* watched = nullptr;
 };
 
 class SimClient {
@@ -53,8 +77,22 @@ class SimClient {
   const std::string& name() const { return name_; }
   bool has_transactions_v2() const { return ground_.has_transactions_v2; }
 
+  bool is_steady() const { return ground_.pace == Pace::kSteady; }
+
   // A timeout that a request carries. Those of KafkaPeer::Call are stretched there.
-  int32_t Stretched(int32_t timeout_ms) const { return timeout_ms * ground_.patience; }
+  int32_t Stretched(int32_t timeout_ms) const {
+    return is_steady() ? kStockTimeoutMs : timeout_ms * ground_.patience;
+  }
+  // A random value from `low` to `high`, or `steady` at that pace.
+  int64_t Choose(int64_t low, int64_t high, int64_t steady) {
+    return is_steady() ? steady : random().Between(low, high);
+  }
+
+  // A request has ended, or cannot be sent. Calls `on_outcome`, which may be empty.
+  void OnOutcome(ClientTrouble trouble, int32_t throttle_time_ms = 0);
+  std::function<void()> on_outcome;
+  const ClientTrouble& trouble() const { return trouble_; }
+  Millis throttle_time() const { return throttle_time_; }
 
   // nullptr if the leader is unknown.
   const LeaderView* LeaderOf(const PartitionName& partition) const;
@@ -76,10 +114,16 @@ class SimClient {
   std::function<void(size_t)> on_request;
   // A connection to some broker.
   KafkaPeer* AnyPeer();
+  KafkaPeer* PeerAt(const Endpoint& at);
+  // Whether the last connection to `at` has ended.
+  bool IsBroken(const Endpoint& at) const;
+  // Closes the connections to all but the partition's leader, unless they await a response. A
+  // request that waits for a connection then fails, and goes to that leader, as in stock clients.
+  void KeepOnlyLeaderOf(const PartitionName& partition);
 
  private:
+  const KnownCluster& known() const { return ground_.watched != nullptr ? *ground_.watched : own_; }
   void AskForMetadata();
-  KafkaPeer* PeerAt(const Endpoint& at);
   // Before the next attempt to connect to `at`, after so many in a row that failed.
   Micros ReconnectDelay(int failures);
 
@@ -92,9 +136,9 @@ class SimClient {
     int failures = 0;  // attempts to connect, in a row
   };
   std::map<Endpoint, Broker> peers_;
-  std::map<int32_t, Endpoint> brokers_;
-  std::map<PartitionName, LeaderView> leaders_;
-  std::map<std::string, Uuid> topic_ids_;
+  KnownCluster own_;
+  ClientTrouble trouble_{"no response"};
+  Millis throttle_time_{0};
   bool asking_ = false;
   std::vector<std::function<void()>> listeners_;
 };

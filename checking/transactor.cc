@@ -23,6 +23,7 @@ using kafka::KafkaError;
 
 constexpr Micros kTxnRequestTimeout = std::chrono::seconds(4);
 constexpr int32_t kTransactionTimeoutMs = 2500;
+constexpr int32_t kStockTransactionTimeoutMs = 60'000;
 constexpr int32_t kTxnAckTimeoutMs = 1500;
 constexpr int kMostFailures = 8;  // of one step, in a row
 constexpr double kCommits = 0.7;
@@ -100,9 +101,15 @@ void SimTransactor::Call(int32_t broker, int16_t version, const Request& request
                       [this, attempt = attempt_, step, then = std::move(then)](
                           absl::StatusOr<kafka::ResponseTo<Request>> response) {
                         if (attempt != attempt_) return;
-                        if (!response.ok()) return Repeat(response.status().ToString(), step);
-                        then(*response);
+                        if (response.ok()) return then(*response);
+                        OnOutcome(ClientTrouble::OfFailure(response.status()));
+                        Repeat(response.status().ToString(), step);
                       });
+}
+
+void SimTransactor::OnOutcome(const ClientTrouble& trouble) {
+  has_stray_request_ |= trouble.may_take_effect;
+  client_.OnOutcome(trouble);
 }
 
 void SimTransactor::Repeat(const std::string& why, Step step) {
@@ -118,6 +125,7 @@ void SimTransactor::Judge(const char* what, KafkaError error, Step step, Step th
     failures_ = 0;
     return (this->*then)();
   }
+  OnOutcome(ClientTrouble::OfError(error));
   const std::string text = absl::StrFormat("%s: %s", what, kafka::Name(error));
   if (MayPass(error)) return Repeat(text, step);
   if (!IsFenced(error)) history_.OnOutrage("transactor", client_.name() + " gets " + text, {});
@@ -157,16 +165,18 @@ bool SimTransactor::Knows(Coordinator which, Step step) {
 
 void SimTransactor::Initialise() {
   // Both topics have to be there before anything breaks.
-  if (!Knows(kOfGroup, &SimTransactor::Initialise)) return;
+  if (!client_.is_steady() && !Knows(kOfGroup, &SimTransactor::Initialise)) return;
   if (!Knows(kOfId, &SimTransactor::Initialise)) return;
   kafka::InitProducerIdRequest request;
   request.transactional_id = id_;
-  request.transaction_timeout_ms = client_.Stretched(kTransactionTimeoutMs);
+  request.transaction_timeout_ms =
+      client_.is_steady() ? kStockTransactionTimeoutMs : client_.Stretched(kTransactionTimeoutMs);
   Call(coordinators_[kOfId], 4, request, &SimTransactor::Initialise,
        [this](const kafka::InitProducerIdResponse& response) {
          TakeEpoch(response.producer_id, response.producer_epoch);
          reuse_.has_abandoned = false;
          unanswered_writes_ = 0;
+         has_stray_request_ = false;
          Judge("its epoch", kafka::ErrorFromCode(response.error_code), &SimTransactor::Initialise,
                &SimTransactor::Begin);
        });
@@ -183,9 +193,10 @@ void SimTransactor::TakeEpoch(int64_t producer_id, int16_t epoch) {
 
 void SimTransactor::Begin() {
   if (phase_ == Phase::kStopped) {
-    idle_ = true;
+    phase_ = Phase::kIdle;
     return;
   }
+  if (client_.is_steady() && has_stray_request_) return Initialise();
   ++transaction_;
   open_ = true;
   end_sent_ = false;
@@ -221,12 +232,14 @@ void SimTransactor::AddPartitions() {
 
 void SimTransactor::Write() {
   if (written_ == partitions_.size()) {
+    if (client_.is_steady()) return End();
     return epoch_per_transaction_ ? CommitOffsets() : AddOffsets();
   }
   const PartitionName& partition = partitions_[written_];
   const LeaderView* const leader = client_.LeaderOf(partition);
   const Uuid* const topic_id = client_.TopicId(partition.topic);
   if (leader == nullptr || topic_id == nullptr) {
+    OnOutcome({"no leader"});
     return Repeat("no leader", &SimTransactor::Write);
   }
   BatchOptions options;
@@ -235,8 +248,12 @@ void SimTransactor::Write() {
   options.base_sequence = sequences_[written_];
   options.transactional = true;
   RecordBatchBuilder builder(options);
-  builder.Add(client_.loop().clock().WallNow(), std::to_string(number_),
-              std::to_string(transaction_));
+  const WallMillis now = client_.loop().clock().WallNow();
+  if (make_record_) {
+    make_record_(transaction_, now, &builder);
+  } else {
+    builder.Add(now, std::to_string(number_), std::to_string(transaction_));
+  }
   kafka::ProduceRequest request;
   request.transactional_id = id_;
   request.acks = -1;
@@ -342,13 +359,14 @@ void SimTransactor::End() {
 
 void SimTransactor::OnEnded() {
   open_ = false;
+  OnOutcome({});
   if (commits_) {
     ++committed_;
     transactions_.OnCommitted({number_, transaction_});
   } else {
     transactions_.OnAborted({number_, transaction_});
   }
-  Next(Micros(client_.random().Between(1'000, 60'000)), &SimTransactor::Begin);
+  Next(Micros(client_.Choose(1'000, 60'000, kSteadyPause.count())), &SimTransactor::Begin);
 }
 
 void SimTransactor::ReadGroupOffset(std::function<void(int64_t)> done) {

@@ -5,9 +5,15 @@
 // error; then it starts over under its transactional id, which may have another user as well. Now
 // and then it falls silent before it commits, until its transaction is overdue.
 //
+// At a steady pace it commits no offsets, and never falls silent. In the first transaction
+// protocol, a request that arrives late can take effect in the next transaction (KIP-890). After
+// one without a response it therefore gets a new epoch first, so that a broken transaction is the
+// cluster's fault.
+//
 // Everything happens on its client's loop. Its group has the client's name.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <set>
@@ -17,6 +23,7 @@
 
 #include "absl/status/status.h"
 #include "checking/history.h"
+#include "checking/sent_record.h"
 #include "checking/sim_client.h"
 #include "checking/transaction_history.h"
 #include "proto/kafka/error.h"
@@ -25,6 +32,8 @@ namespace quorate::sim {
 
 class SimTransactor {
  public:
+  static constexpr Micros kSteadyPause = Millis(200);  // between two transactions
+
   // `number` names its transactions; `id` is its transactional id.
   SimTransactor(SimClient& client, int32_t number, std::string id,
                 std::vector<PartitionName> partitions, History& history,
@@ -38,13 +47,16 @@ class SimTransactor {
   // The coordinator's partition has lost records, so it may assign an epoch for a second time. A
   // partition then rejects the sequence numbers that were used in that epoch.
   void ExpectRepeatedEpochs() { reuse_.expects_repeated_epochs = true; }
+  void UseRecords(RecordMaker make_record) { make_record_ = std::move(make_record); }
   void Start();
+  // Takes no further step, even if a transaction is open.
+  void Halt() { ++attempt_; }
   // Ends what it has begun, then begins nothing more.
-  void Stop() { phase_ = Phase::kStopped; }
+  void Stop() { phase_ = std::max(phase_, Phase::kStopped); }
   // From now on it may wait for seconds after a failure. Two producers with one transactional id
   // fence each other forever if they restart faster than a transaction takes.
   void BackOff() { phase_ = Phase::kBackingOff; }
-  bool idle() const { return idle_; }
+  bool idle() const { return phase_ == Phase::kIdle; }
   // Transactions that it was told are committed.
   uint64_t committed() const { return committed_; }
   // The coordinators were found: their topics exist.
@@ -55,7 +67,7 @@ class SimTransactor {
   void ReadGroupOffset(std::function<void(int64_t)> done);
 
  private:
-  enum class Phase : uint8_t { kEager, kBackingOff, kStopped };
+  enum class Phase : uint8_t { kEager, kBackingOff, kStopped, kIdle };
   // The two ways in which a partition may have seen its sequence numbers before.
   struct SequenceReuse {
     bool may_abandon = false;
@@ -85,6 +97,7 @@ class SimTransactor {
   void OnEnded();
   // Goes on with `then`, repeats `step` after a passing error, or gives the transaction up.
   void Judge(const char* what, kafka::KafkaError error, Step step, Step then);
+  void OnOutcome(const ClientTrouble& trouble);
   void Repeat(const std::string& why, Step step);
   void GiveUp(const std::string& why);
   const std::string& GroupId() const { return client_.name(); }
@@ -114,9 +127,10 @@ class SimTransactor {
   int failures_ = 0;       // of the current step
   uint64_t attempt_ = 0;   // tells steps and answers of earlier attempts
   SequenceReuse reuse_;
-  int unanswered_writes_ = 0;  // in this epoch; each may still arrive
+  RecordMaker make_record_;
+  bool has_stray_request_ = false;  // of this epoch, which may still take effect
+  int unanswered_writes_ = 0;       // in this epoch; each may still arrive
   Phase phase_ = Phase::kEager;
-  bool idle_ = false;
   uint64_t committed_ = 0;
   std::string last_error_ = "no response yet";
 };

@@ -24,8 +24,9 @@ struct BearerToken {
 class BearerTokenSource {
  public:
   virtual ~BearerTokenSource() = default;
+  // `brokers` has host names of the cluster; only those of the first call count.
   // BLOCKS: when it needs a new token. ERRORS: kUnauthenticated with the reason.
-  virtual absl::StatusOr<BearerToken> Get() = 0;
+  virtual absl::StatusOr<BearerToken> Get(const std::string& brokers) = 0;
 };
 
 inline constexpr const char* kNoTokenEndpointMessage =

@@ -50,7 +50,7 @@ absl::StatusOr<std::string> SaslExchange::FirstToken() {
   if (mechanism == kOAuthBearer) {
     if (options.bearer_tokens == nullptr)
       return absl::UnauthenticatedError(kNoTokenEndpointMessage);
-    Q_ASSIGN_OR_RETURN(const BearerToken token, options.bearer_tokens->Get());
+    Q_ASSIGN_OR_RETURN(const BearerToken token, options.bearer_tokens->Get(host_));
     return FormatBearerMessage(token.value, token.extensions);
   }
   if (mechanism != kGssapi)

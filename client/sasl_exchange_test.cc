@@ -97,7 +97,9 @@ TEST_F(SaslExchangeTest, ADelegationTokenIsDeclaredToTheServer) {
 
 TEST_F(SaslExchangeTest, OAuthAcknowledgesAnErrorDocumentAndThenFails) {
   struct Fixed final : BearerTokenSource {
-    absl::StatusOr<BearerToken> Get() override { return BearerToken{"t"}; }
+    absl::StatusOr<BearerToken> Get(const std::string& /*brokers*/) override {
+      return BearerToken{"t"};
+    }
   };
   for (const std::string challenge : {"", "{}"}) {
     SaslExchange sasl({"OAUTHBEARER", "", "", {.bearer_tokens = std::make_shared<Fixed>()}}, "",

@@ -10,8 +10,8 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_format.h"
+#include "base/posix/child_process.h"
 #include "base/posix/posix_file_system.h"
-#include "cluster/child_process.h"
 #include "cluster/testing/shell_cluster.h"
 
 namespace quorate {

@@ -19,9 +19,9 @@
 #include "base/file_system.h"
 #include "base/ids.h"
 #include "base/network.h"
+#include "base/posix/child_process.h"
 #include "base/random.h"
 #include "client/blocking/cluster_access.h"
-#include "cluster/child_process.h"
 #include "node/faults/switches.h"
 
 namespace quorate {

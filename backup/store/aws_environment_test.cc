@@ -1,12 +1,12 @@
-#include "backup/store/aws_environment.h"
+#include "client/blocking/aws/aws_environment.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <string>
 
-#include "backup/store/credential_source.h"
 #include "backup/testing/fake_aws.h"
+#include "client/blocking/aws/credential_source.h"
 
 namespace quorate {
 namespace {
@@ -47,7 +47,7 @@ TEST_F(AwsEnvironmentTest, TheMetadataServiceCanBeMovedOrDisabled) {
   variables_["AWS_EC2_METADATA_SERVICE_ENDPOINT"] = "http://127.0.0.1:9/";
   EXPECT_EQ(Source()->url, "http://127.0.0.1:9");
   variables_["AWS_EC2_METADATA_DISABLED"] = "TRUE";
-  EXPECT_THAT(Error(), HasSubstr("no S3 credentials"));
+  EXPECT_THAT(Error(), HasSubstr("no AWS credentials"));
 }
 
 TEST_F(AwsEnvironmentTest, TheContainerTokenGoesOnlyToTheAgentOrOverTls) {

@@ -1,4 +1,4 @@
-#include "backup/store/credential_provider.h"
+#include "client/blocking/aws/credential_provider.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -130,7 +130,7 @@ TEST_F(CredentialProviderTest, AssumesARoleAgainBeforeItExpires) {
 
 TEST_F(CredentialProviderTest, GivesUpSoonWhereNoMetadataServiceIs) {
   for (int i = 0; i < 2; ++i) EXPECT_TRUE(absl::IsUnavailable(provider_.Get().status()));
-  EXPECT_THAT(Key(), ::testing::StartsWith("INVALID_ARGUMENT: no S3 credentials"));
+  EXPECT_THAT(Key(), ::testing::StartsWith("INVALID_ARGUMENT: no AWS credentials"));
 }
 
 TEST_F(CredentialProviderTest, QuotesNothingOfAProcess) {

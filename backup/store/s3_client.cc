@@ -12,11 +12,11 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_format.h"
 #include "backup/store/object_store.h"
-#include "backup/store/xml_element.h"
 #include "base/backoff.h"
 #include "base/byte_order.h"
 #include "base/check.h"
 #include "base/status_macros.h"
+#include "client/blocking/aws/xml_element.h"
 #include "security/keys/sealing.h"
 
 namespace quorate {

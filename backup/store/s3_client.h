@@ -15,12 +15,12 @@
 #include <string_view>
 
 #include "absl/status/statusor.h"
-#include "backup/store/credential_provider.h"
 #include "backup/store/s3_settings.h"
 #include "base/clock.h"
 #include "base/http_client.h"
 #include "base/mutex.h"
 #include "base/random.h"
+#include "client/blocking/aws/credential_provider.h"
 
 namespace quorate {
 

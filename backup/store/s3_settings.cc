@@ -77,16 +77,6 @@ absl::StatusOr<S3Settings> S3Settings::InRegion(const std::string& name) const {
   return moved;
 }
 
-std::string EncodeForS3(std::string_view text, bool keeps_slashes) {
-  std::string encoded;
-  for (const char c : text) {
-    const bool is_kept =
-        absl::ascii_isalnum(c) || absl::StrContains("-._~", c) || (keeps_slashes && c == '/');
-    encoded += is_kept ? std::string(1, c) : absl::StrFormat("%%%02X", static_cast<uint8_t>(c));
-  }
-  return encoded;
-}
-
 absl::StatusOr<S3Settings> ResolveS3Settings(FileSystem& files, const std::string& url,
                                              const S3Flags& flags, const AwsVariables& variables) {
   const AwsEnvironment environment(files, variables);

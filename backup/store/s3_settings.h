@@ -7,12 +7,11 @@
 
 #include <optional>
 #include <string>
-#include <string_view>
 
 #include "absl/status/statusor.h"
-#include "backup/store/aws_environment.h"
-#include "backup/store/aws_hosts.h"
 #include "base/file_system.h"
+#include "client/blocking/aws/aws_environment.h"
+#include "client/blocking/aws/aws_hosts.h"
 
 namespace quorate {
 
@@ -42,8 +41,5 @@ struct S3Settings {
 // ERRORS: kInvalidArgument, without any secret.
 absl::StatusOr<S3Settings> ResolveS3Settings(FileSystem& files, const std::string& url,
                                              const S3Flags& flags, const AwsVariables& variables);
-
-// Percent-encodes as Signature Version 4 requires.
-std::string EncodeForS3(std::string_view text, bool keeps_slashes);
 
 }  // namespace quorate

@@ -11,11 +11,12 @@
 
 #include "absl/strings/match.h"
 #include "absl/strings/str_format.h"
-#include "backup/store/xml_element.h"
 #include "base/check.h"
 #include "base/mutex.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
+#include "client/blocking/aws/signature.h"
+#include "client/blocking/aws/xml_element.h"
 
 namespace quorate {
 namespace {
@@ -165,9 +166,9 @@ class S3Store final : public ObjectStore {
     std::string token;
     do {
       const std::string query =
-          (token.empty() ? "" : "continuation-token=" + EncodeForS3(token, false) + "&") +
+          (token.empty() ? "" : "continuation-token=" + EncodeForAws(token, false) + "&") +
           "delimiter=%2F&list-type=2&prefix=" +
-          EncodeForS3(client_.settings().prefix + directory, false);
+          EncodeForAws(client_.settings().prefix + directory, false);
       Q_ASSIGN_OR_RETURN(const std::string xml, BodyOf({"GET", "/?" + query}));
       // A listing that is silently incomplete would make prune delete chunks that are in use.
       token = ParseS3Listing(xml, &listing);
@@ -196,7 +197,7 @@ class S3Store final : public ObjectStore {
 
  private:
   std::string ResourceOf(const std::string& name) const {
-    return "/" + EncodeForS3(client_.settings().prefix + name, true);
+    return "/" + EncodeForAws(client_.settings().prefix + name, true);
   }
 
   absl::StatusOr<std::string> BodyOf(S3Request request) {

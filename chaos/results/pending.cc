@@ -44,7 +44,8 @@ bool IsChangelog(const Evidence& evidence, const FinalLogs& logs, const std::str
   };
   const auto log = std::ranges::find_if(logs, is_of_topic);
   return std::ranges::any_of(evidence.sent, is_of_topic) &&
-         std::ranges::none_of(evidence.groups.at(group).commits, is_of_topic) &&
+         (!evidence.groups.contains(group) ||
+          std::ranges::none_of(evidence.groups.at(group).commits, is_of_topic)) &&
          ((log != logs.end() && log->second.is_compacted) ||
           std::ranges::any_of(evidence.jumps, is_own_seek));
 }

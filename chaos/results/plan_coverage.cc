@@ -44,6 +44,19 @@ json StepJson(const json& verdict, const std::vector<StepReport>& steps, size_t 
   return out;
 }
 
+// Names the fault whose event the finding has beside it.
+void AddFaultOf(const json& steps, json* finding) {
+  constexpr int64_t kLeadMs = 1000;  // as in FailureBeside
+  for (const json& step : steps) {
+    if (!step.contains("fault") || std::ranges::count(step["events"], (*finding)["beside"]) == 0 ||
+        (finding->contains("fault") &&
+         step["at_ms"] > finding->value("at_ms", int64_t{0}) + kLeadMs))
+      continue;
+    (*finding)["fault"] = step["fault"];
+    (*finding)["fault_title"] = step["title"];
+  }
+}
+
 }  // namespace
 
 std::string WithPlanCoverage(const std::string& verdict, const std::vector<StepReport>& steps,
@@ -54,32 +67,43 @@ std::string WithPlanCoverage(const std::string& verdict, const std::vector<StepR
   for (const json& event : parsed["events"]) events.insert(event.value("what", ""));
   const auto has_matched = [&events](const std::string& rule) { return events.contains(rule); };
   std::vector<std::string> missed;
-  bool has_failure = false;
+  int64_t number = 0;
+  int64_t injected = 0;
+  FaultLimits limits;
   json happened = json::array();
   for (size_t i = 0; i < steps.size(); ++i) {
     const StepReport& step = steps[i];
     if (step.is_wait) continue;
+    const std::string name =
+        (step.is_failure ? "fault " + std::to_string(++number) + ", `" : "`") + step.line + "`";
     if (!step.skipped.empty()) {
-      missed.push_back("`" + step.line + "` (" + step.skipped + ")");
+      missed.push_back(name + " (" + step.skipped + ")");
     } else if (!step.rules.empty() && std::ranges::none_of(step.rules, has_matched)) {
-      missed.push_back("`" + step.line + "` (no request matched)");
+      missed.push_back(name + " (no request matched)");
     } else {
-      has_failure |= step.is_failure;
+      injected += step.is_failure ? 1 : 0;
+      limits.Add(step.limits);
       happened.push_back(StepJson(parsed, steps, i));
+      if (step.is_failure) happened.back()["fault"] = number;
     }
   }
-  parsed["steps_happened"] = happened.size();
-  parsed["steps"] = happened;
-  if (!missed.empty()) {
+  parsed.update({{"steps_happened", happened.size()},
+                 {"steps", happened},
+                 {"faults_injected", injected},
+                 {"limits", limits.Text()},
+                 {"longest_delay_ms", limits.delay / Millis(1)},
+                 {"longest_outage_ms", limits.outage / Millis(1)}});
+  for (json& finding : parsed["findings"]) AddFaultOf(happened, &finding);
+  parsed["not_checked"].push_back(limits.Beyond());
+  if (!missed.empty())
     parsed["not_checked"].push_back("steps that did not happen: " + absl::StrJoin(missed, "; "));
-    if (!has_failure && parsed["findings"].empty())
-      parsed["not_judged"] = "no failure of the plan happened";
-  }
   for (const std::string& what : left_out) parsed["not_checked"].push_back(what);
+  // A finding outranks these, unless the user accepts it.
+  if (!missed.empty() && injected == 0) parsed["not_judged"] = "no failure of the plan happened";
   const auto refused = std::ranges::find_if(steps, &StepReport::was_refused);
-  if (refused != steps.end() && parsed["findings"].empty())
+  if (refused != steps.end())
     parsed["not_judged"] = "`" + refused->line + "` was refused: " + refused->skipped;
-  if (!shortfall.empty() && parsed["findings"].empty()) parsed["not_judged"] = shortfall;
+  if (!shortfall.empty()) parsed["not_judged"] = shortfall;
   return parsed.dump(2, ' ', false, json::error_handler_t::replace) + "\n";
 }
 

@@ -4,7 +4,7 @@
 #include <cmath>
 
 #include "absl/strings/str_format.h"
-#include "chaos/page_parts.h"
+#include "chaos/results/test_report.h"
 
 namespace quorate::chaos {
 namespace {
@@ -37,7 +37,7 @@ std::string MarkRows(const char* label, const char* kind, const std::vector<Time
     row->places.push_back(place);
     absl::StrAppendFormat(&row->html,
                           "<span class=\"%s\" style=\"left:%.1f%%\" title=\"%s\">%d</span>", kind,
-                          place, Escaped(marks[i].text), i + 1);
+                          place, Escaped(marks[i].text), marks[i].number);
   }
   if (rows.empty()) return "";
   std::string html = absl::StrFormat("<p class=\"dim\">%s</p>", label);

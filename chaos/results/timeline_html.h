@@ -16,6 +16,7 @@ struct TimelineMark {
   std::string text;
   int64_t at_ms = 0;
   int64_t until_ms = 0;
+  int64_t number = 0;
 };
 
 // One chart, with a value for each second.
@@ -27,7 +28,7 @@ struct TimelineChart {
 // "1:05"
 std::string MinutesText(int64_t ms);
 
-// The marks of each list are numbered from 1. Those that would overlap go into further rows.
+// Marks that would overlap go into further rows.
 // REQUIRES: there is a chart, and all have the same number of values, at least two.
 std::string TimelineHtml(const std::vector<TimelineChart>& charts,
                          const std::vector<TimelineMark>& faults,

@@ -51,33 +51,14 @@ struct Order {
   const ChaosEvent& event;
 };
 
-// Asks the cluster itself, past the proxy and its rules.
-class Cluster {
- public:
-  static absl::StatusOr<Cluster> Of(const ChaosControl& control) {
-    Cluster cluster;
-    cluster.login_ = control.login;
-    Q_ASSIGN_OR_RETURN(cluster.brokers_, control.Brokers());
-    return cluster;
-  }
-
-  // `except`: "host:port" of a broker that stands still.
-  absl::StatusOr<std::unique_ptr<AdminClient>> Connect(const std::string& except = "") const {
-    std::vector<Endpoint> others;
-    for (const Endpoint& broker : brokers_) {
-      if (broker.ToString() != except) others.push_back(broker);
-    }
-    if (others.empty()) return NotApplicable("there is no other broker");
-    return ConnectTo(ListOf(others));
-  }
-  absl::StatusOr<std::unique_ptr<AdminClient>> ConnectTo(const std::string& servers) const {
-    return AdminClient::Connect(login_.At(servers), kTimeoutMs);
-  }
-
- private:
-  ClusterAccess login_;
-  std::vector<Endpoint> brokers_;
-};
+// To the cluster itself, past the proxy and its rules. `except`: a broker that stands still.
+absl::StatusOr<std::unique_ptr<AdminClient>> ConnectPast(const ChaosControl& control,
+                                                         const std::string& except = "") {
+  Q_ASSIGN_OR_RETURN(std::vector<Endpoint> brokers, control.Brokers());
+  std::erase_if(brokers, [&](const Endpoint& one) { return one.ToString() == except; });
+  if (brokers.empty()) return NotApplicable("there is no other broker");
+  return AdminClient::Connect(control.login.At(ListOf(brokers)), kTimeoutMs);
+}
 
 struct Node {
   int32_t id = -1;
@@ -131,8 +112,7 @@ absl::StatusOr<int32_t> NodeFor(const Order& order) {
   int32_t number = 0;
   if (order.event.target == "all") return kAllNodes;
   if (absl::SimpleAtoi(order.event.target, &number) && number >= 0) return number;
-  Q_ASSIGN_OR_RETURN(const Cluster cluster, Cluster::Of(order.control));
-  Q_ASSIGN_OR_RETURN(const auto client, cluster.Connect());
+  Q_ASSIGN_OR_RETURN(const auto client, ConnectPast(order.control));
   absl::StatusOr<Node> node = absl::InvalidArgumentError(
       absl::StrFormat("'%s': 2, all, controller, leader:TOPIC/0 or coordinator:GROUP is expected",
                       Printable(order.event.target)));
@@ -176,11 +156,11 @@ absl::StatusOr<std::string> OrderOne(const Order& order) {
 
 // Asks, past a node that does not answer, until `find` names another one.
 absl::StatusOr<int32_t> WaitForOther(
-    const Cluster& cluster, const Node& old, StopSignal& stop,
+    const ChaosControl& control, const Node& old, StopSignal& stop,
     const std::function<absl::StatusOr<Node>(AdminClient&)>& find) {
   const PosixClock clock;
   const MonoTime end = clock.Now() + kMovePatience;
-  Q_ASSIGN_OR_RETURN(const auto client, cluster.Connect(old.address));
+  Q_ASSIGN_OR_RETURN(const auto client, ConnectPast(control, old.address));
   while (clock.Now() < end && !stop.Wait(kLookAgainMs)) {
     const absl::StatusOr<Node> now = find(*client);
     if (now.ok() && now->id >= 0 && now->id != old.id) return now->id;
@@ -204,14 +184,13 @@ absl::StatusOr<std::string> Move(const Order& order) {
     return order.event.name == "move-leader" ? LeaderOf(client, order.event.target)
                                              : CoordinatorOf(client, order.event.target, kGroupKey);
   };
-  Q_ASSIGN_OR_RETURN(const Cluster cluster, Cluster::Of(order.control));
-  Q_ASSIGN_OR_RETURN(const auto first, cluster.Connect());
+  Q_ASSIGN_OR_RETURN(const auto first, ConnectPast(order.control));
   Q_ASSIGN_OR_RETURN(const Node old, find(*first));
   Q_RETURN_IF_ERROR(IdOf(old).status());
   Q_RETURN_IF_ERROR(order.control.Inject(old.id, {.name = "pause", .is_part = true}));
   absl::Status status = Tell(order);
   StopSignal stop(StopSignal::Kind::kProcess);
-  const absl::StatusOr<int32_t> next = WaitForOther(cluster, old, stop, find);
+  const absl::StatusOr<int32_t> next = WaitForOther(order.control, old, stop, find);
   status.Update(order.control.Inject(old.id, {.name = "resume"}));
   Q_RETURN_IF_ERROR(status);
   Q_RETURN_IF_ERROR(next.status());
@@ -234,8 +213,7 @@ absl::StatusOr<Node> LeaderWithFollower(AdminClient& client, const std::string& 
 
 // The leader dies while its followers stand still: what it acknowledged meanwhile is nowhere else.
 absl::StatusOr<std::string> LoseTail(const Order& order) {
-  Q_ASSIGN_OR_RETURN(const Cluster cluster, Cluster::Of(order.control));
-  Q_ASSIGN_OR_RETURN(const auto first, cluster.Connect());
+  Q_ASSIGN_OR_RETURN(const auto first, ConnectPast(order.control));
   StopSignal stop(StopSignal::Kind::kProcess);
   Q_ASSIGN_OR_RETURN(const Node leader, LeaderWithFollower(*first, order.event.target, stop));
   Q_ASSIGN_OR_RETURN(const std::vector<int32_t> others, NodesBut(*first, leader.id));
@@ -250,7 +228,7 @@ absl::StatusOr<std::string> LoseTail(const Order& order) {
   for (const int32_t node : others) status.Update(order.control.Inject(node, {.name = "resume"}));
   absl::StatusOr<int32_t> next = leader.id;
   if (status.ok()) {
-    next = WaitForOther(cluster, leader, stop, [&order](AdminClient& client) {
+    next = WaitForOther(order.control, leader, stop, [&order](AdminClient& client) {
       return LeaderOf(client, order.event.target);
     });
   }
@@ -280,10 +258,9 @@ absl::StatusOr<std::string> Remembered(const Order& order, absl::StatusOr<std::s
 }
 
 absl::StatusOr<std::unique_ptr<AdminClient>> ConnectToCoordinator(const Order& order, int8_t type) {
-  Q_ASSIGN_OR_RETURN(const Cluster cluster, Cluster::Of(order.control));
-  Q_ASSIGN_OR_RETURN(const auto any, cluster.Connect());
+  Q_ASSIGN_OR_RETURN(const auto any, ConnectPast(order.control));
   Q_ASSIGN_OR_RETURN(const Node node, CoordinatorOf(*any, order.event.target, type));
-  return cluster.ConnectTo(node.address);
+  return AdminClient::Connect(order.control.login.At(node.address), kTimeoutMs);
 }
 
 // A share consumer that has lost its membership would soon lose its locks too. Closing its session
@@ -479,8 +456,7 @@ absl::Status EndMembers(const ChaosControl& control, const std::string& group,
 }
 
 absl::Status StartAtEarliest(const ChaosControl& control, const std::string& group) {
-  Q_ASSIGN_OR_RETURN(const Cluster cluster, Cluster::Of(control));
-  Q_ASSIGN_OR_RETURN(const auto client, cluster.Connect());
+  Q_ASSIGN_OR_RETURN(const auto client, ConnectPast(control));
   ConfigEdits edits;
   edits[{kGroupResource, group}].push_back({"share.auto.offset.reset", "earliest"});
   return ChangeConfigs(*client, edits, /*dry_run=*/false);
@@ -494,8 +470,7 @@ absl::Status EndTransaction(const ChaosControl& control, const std::string& tran
 }
 
 absl::Status WakeCoordinators(const ChaosControl& control) {
-  Q_ASSIGN_OR_RETURN(const Cluster cluster, Cluster::Of(control));
-  Q_ASSIGN_OR_RETURN(const auto client, cluster.Connect());
+  Q_ASSIGN_OR_RETURN(const auto client, ConnectPast(control));
   return Insist([&client]() -> absl::StatusOr<std::string> {
            absl::Status found = CoordinatorOf(*client, "any", kGroupKey).status();
            found.Update(CoordinatorOf(*client, "any", kTransactionKey).status());
@@ -514,8 +489,7 @@ absl::Status JumpChaosClock(const ChaosControl& control, const std::string& by) 
 }
 
 absl::StatusOr<std::vector<int32_t>> NodesBehind(const ChaosControl& control) {
-  Q_ASSIGN_OR_RETURN(const Cluster cluster, Cluster::Of(control));
-  Q_ASSIGN_OR_RETURN(const auto client, cluster.Connect());
+  Q_ASSIGN_OR_RETURN(const auto client, ConnectPast(control));
   Q_ASSIGN_OR_RETURN(std::vector<int32_t> nodes, NodesBut(*client, -1));
   std::sort(nodes.begin(), nodes.end());
   return nodes;

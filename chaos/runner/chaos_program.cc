@@ -2,13 +2,13 @@
 
 #include <fcntl.h>
 #include <glog/logging.h>
-#include <poll.h>
 #include <unistd.h>
 
-#include <cerrno>
+#include <algorithm>
+#include <array>
+#include <atomic>
 #include <chrono>
 #include <cstdio>
-#include <iterator>
 #include <map>
 #include <optional>
 #include <utility>
@@ -73,82 +73,71 @@ std::string ShortNameOf(const std::vector<std::string>& program) {
 class ChaosProgram::Output {
  public:
   static absl::StatusOr<std::unique_ptr<Output>> Open(const std::string& prefix, bool is_shown) {
-    int said[2];
-    int stop[2];
-    if (pipe2(said, O_CLOEXEC) != 0)
+    std::array<int, 2> ends{};
+    if (pipe2(ends.data(), O_CLOEXEC) != 0)
       return absl::InternalError("cannot create a pipe for the application");
-    if (pipe2(stop, O_CLOEXEC) != 0) {
-      close(said[0]);
-      close(said[1]);
-      return absl::InternalError("cannot create a pipe for the application");
-    }
-    return std::unique_ptr<Output>(new Output(said, stop, prefix, is_shown));
+    return std::unique_ptr<Output>(new Output(ends, prefix, is_shown));
   }
   ~Output() {
     Finish();
-    for (const int descriptor : {said_, to_say_, stopped_}) close(descriptor);
+    for (const int descriptor : {said_, to_say_}) close(descriptor);
   }
 
   // The program writes there.
   std::string path() const { return absl::StrFormat("/proc/self/fd/%d", to_say_); }
 
   // The program has ended. What it left behind may still write.
-  void Mark(bool has_crashed) {
-    const char mark[] = {kEnd, has_crashed ? kCrashed : kSucceeded};
-    if (write(to_say_, mark, sizeof(mark)) < 0)
-      PLOG(WARNING) << "cannot watch for the application's exit";
-  }
+  void Mark(bool has_crashed) { Write(has_crashed ? kCrashed : kSucceeded); }
   // That was not blank, before the latest Mark. Nothing is passed on any more.
   std::string LastLine() {
     Finish();
     return last_line_.substr(0, kLongestLine);
   }
+  std::string Around(MonoTime at, MonoTime begin) {
+    Finish();
+    return lines_.Around(at, begin);
+  }
 
  private:
-  Output(const int (&said)[2], const int (&stop)[2], const std::string& prefix, bool is_shown)
-      : said_(said[0]),
-        to_say_(said[1]),
-        stopped_(stop[0]),
-        stop_(stop[1]),
+  Output(std::array<int, 2> ends, const std::string& prefix, bool is_shown)
+      : said_(ends[0]),
+        to_say_(ends[1]),
         is_shown_(is_shown),
-        lines_(prefix) {
+        lines_(prefix, /*is_brief=*/isatty(STDERR_FILENO) != 0) {
     reader_ = std::make_unique<PosixBlockingPool>(1, "chaos-output");
     reader_->Run([this] { PassOn(); });
   }
 
+  void Write(char kind) const {
+    const std::array<char, 2> mark = {kEnd, kind};
+    PCHECK(write(to_say_, mark.data(), mark.size()) > 0);
+  }
+
   void Finish() {
-    if (reader_ == nullptr) return;
-    close(stop_);
+    if (is_finishing_.exchange(true)) return;
+    Write(kFinished);
     reader_.reset();
     last_line_ = lines_.last_line();
     Show(lines_.EndRun(/*has_crashed=*/false));
   }
 
-  // Until there is nothing left, and Finish was called: others may still hold the pipe.
+  // Up to the mark of Finish, because others may still hold the pipe.
   void PassOn() {
-    char piece[4096];
-    while (true) {
-      pollfd waiting[] = {{said_, POLLIN, 0}, {stopped_, 0, 0}};
-      if (poll(waiting, std::size(waiting), -1) < 0 && errno != EINTR) return;
-      if ((waiting[0].revents & POLLIN) != 0) {
-        const ssize_t got = read(said_, piece, sizeof(piece));
-        if (got > 0) Take({piece, static_cast<size_t>(got)});
-      } else if (waiting[1].revents != 0) {
-        return;
+    std::array<char, 4096> piece{};
+    for (bool follows_end = false, is_over = false; !is_over;) {
+      const ssize_t got = read(said_, piece.data(), piece.size());
+      lines_.SetTime(PosixClock().Now());
+      std::string shown;
+      for (const char& c : std::string_view(piece.data(), std::max<ssize_t>(got, 0))) {
+        if (std::exchange(follows_end, c == kEnd) && c >= kCrashed && c <= kFinished) {
+          is_over |= c == kFinished && is_finishing_;
+          if (c != kFinished) shown += lines_.EndRun(c == kCrashed);
+        } else if (c != kEnd) {
+          shown += lines_.Add({&c, 1});
+        }
       }
+      Show(shown);
     }
-  }
-
-  void Take(std::string_view bytes) {
-    std::string shown;
-    for (const char& c : bytes) {
-      if (std::exchange(follows_end_, c == kEnd) && (c == kCrashed || c == kSucceeded)) {
-        shown += lines_.EndRun(c == kCrashed);
-      } else if (c != kEnd) {
-        shown += lines_.Add({&c, 1});
-      }
-    }
-    Show(shown);
   }
 
   void Show(const std::string& text) const {
@@ -159,14 +148,13 @@ class ChaosProgram::Output {
   static constexpr char kEnd = '\0';
   static constexpr char kCrashed = '\1';
   static constexpr char kSucceeded = '\2';
+  static constexpr char kFinished = '\3';
 
   const int said_;
   const int to_say_;
-  const int stopped_;
-  const int stop_;
   const bool is_shown_;
-  OutputLines lines_;  // these two are the reader's until it has ended
-  bool follows_end_ = false;
+  OutputLines lines_;  // the reader's until it has ended
+  std::atomic<bool> is_finishing_ = false;
   std::string last_line_;
   std::unique_ptr<PosixBlockingPool> reader_;
 };
@@ -235,6 +223,10 @@ std::string ChaosProgram::Failure() {
   if (failure.empty() || clock_.Now() - last_end_ > kNextFailure) return "";
   const std::string line = output_->LastLine();
   return line.empty() ? failure : failure + "; its last output: " + line;
+}
+
+std::string ChaosProgram::LogAround(MonoTime at, MonoTime begin) {
+  return output_ == nullptr ? "" : output_->Around(at, begin);
 }
 
 absl::Status RunChaosSetup(const std::string& command, const KeptCluster& cluster) {

@@ -17,10 +17,10 @@
 
 #include "absl/status/status.h"
 #include "base/clock.h"
+#include "base/posix/child_process.h"
 #include "base/posix/posix_clock.h"
 #include "chaos/runner/process_group_guard.h"
 #include "chaos/runner/program_ends.h"
-#include "cluster/child_process.h"
 #include "cluster/kept_clusters.h"
 
 namespace quorate {
@@ -72,6 +72,8 @@ class ChaosProgram {
   // How it fails, and what it said last, if it did so in the same way each time that it was
   // started, to the end; else empty. REQUIRES: End.
   std::string Failure();
+  // As OutputLines::Around. REQUIRES: End.
+  std::string LogAround(MonoTime at, MonoTime begin);
 
  private:
   class Output;

@@ -71,7 +71,7 @@ absl::StatusOr<bool> ChaosSeries::Run(const std::vector<PlanStep>& plan, Micros 
   steps_ = static_cast<size_t>(std::ranges::count_if(plan, &PlanStep::is_fault));
   calm_ = calm;
   for (const PlanStep& step : plan) {
-    if (step.kind == PlanStep::Kind::kWait) work_time_.Expect(DurationOf(step));
+    if (step.kind == PlanStep::Kind::kWait || step.holds()) work_time_.Expect(DurationOf(step));
   }
   MonoTime events_end = clock_.Now();
   const auto reckon = [&](size_t next) {
@@ -97,15 +97,18 @@ absl::StatusOr<bool> ChaosSeries::Run(const std::vector<PlanStep>& plan, Micros 
     step_times_.push_back(clock_.Now());
     reports_.push_back({step.line, "", {}, step.is_fault(), step.title});
     reports_.back().is_wait = is_wait;
+    reports_.back().limits = step.limits();
     if (is_wait) continue;
     const absl::StatusOr<std::string> done = Do(step);
     if (done.ok()) events_end = std::max(events_end, clock_.Now() + step.timing.span());
+    if (!done.ok() && step.holds()) work_time_.Cancel(DurationOf(step));
     const std::string how =
         done.ok() ? *done : absl::StrFormat("skipped, because %s", done.status().message());
     reports_.back().skipped = std::string(done.status().message());
     reports_.back().was_refused = !done.ok() && !IsNotApplicable(done.status());
     reckon(i + 1);
-    say_(absl::StrFormat("%s: %s (%s)", Printable(step.title), Printable(how), Progress()));
+    say_(absl::StrFormat("%s: %s (%s)", Printable(step.title), Printable(how),
+                         step.is_fault() ? Progress() : "no fault"));
   }
   return Settle(std::max(pauses.back(), events_end - clock_.Now()));
 }
@@ -194,8 +197,9 @@ absl::StatusOr<std::string> ChaosSeries::AddRule(const PlanStep& step) {
                          Counted(std::ssize(ids), "client"));
 }
 
-absl::Status ChaosSeries::Tell(const std::string& what) {
-  return control_.Ask("POST", "/v1/failures", what).status();
+absl::Status ChaosSeries::Tell(const std::string& what, Micros time) {
+  const std::string query = time > Micros(0) ? absl::StrFormat("?for=%dus", time.count()) : "";
+  return control_.Ask("POST", "/v1/failures" + query, what).status();
 }
 
 // Else whoever is started next waits for the dead one's session, 45 s in most libraries, and the
@@ -239,7 +243,8 @@ absl::StatusOr<std::string> ChaosSeries::FailCall(const PlanStep& step) {
   if (step.http_status != 0) {
     calls_->ArmErrors(step.target, step.http_status, outage);
   } else {
-    calls_->Arm(step.target, step.what == "lose" ? Fate::kDoomed : Fate::kClose, outage);
+    const Fate lasting = step.what == "hang" ? Fate::kHang : Fate::kClose;
+    calls_->Arm(step.target, step.what == "lose" ? Fate::kDoomed : lasting, outage);
   }
   const absl::Cleanup disarm = [this] { calls_->Disarm(); };
   for (const MonoTime end = clock_.Now() + kRequestTimeout; !calls_->has_struck();) {
@@ -252,7 +257,8 @@ absl::StatusOr<std::string> ChaosSeries::FailCall(const PlanStep& step) {
     if (!goes_on) return absl::CancelledError("interrupted");
   }
   has_failed_call_ = true;
-  Q_RETURN_IF_ERROR(Tell(step.line));
+  Q_RETURN_IF_ERROR(Tell(step.line, outage));
+  work_time_.BeginWait(clock_.Now(), outage);
   Q_RETURN_IF_ERROR(Wait(outage).status());
   return "done";
 }
@@ -280,14 +286,16 @@ absl::Status ChaosSeries::KillWhileHeld(ChaosProgram& program, const std::string
     IgnoreError(control_.Ask("DELETE", absl::StrFormat("/v1/rules/%d", id)).status(),
                 "all rules end with the plan");
   };
-  for (const MonoTime end = clock_.Now() + kRequestTimeout; clock_.Now() < end;) {
+  // A program that has written before may still be starting, and this fault must not be missed.
+  const Micros timeout = delay > Micros(0) ? 4 * kRequestTimeout : kRequestTimeout;
+  for (const MonoTime end = clock_.Now() + timeout; clock_.Now() < end;) {
     Q_ASSIGN_OR_RETURN(const bool goes_on, Wait(Millis(kLookMs)));
     if (!goes_on) return absl::CancelledError("interrupted");
     Q_ASSIGN_OR_RETURN(const std::string rules, control_.Ask("GET", "/v1/rules"));
     for (const json& one : ParseOwnJson(rules).value("rules", json::array())) {
       if (one["id"] != id || one["struck"] == 0) continue;
       // Without a delay, the program stands still while the broker carries out the request.
-      if (delay == Micros(0)) program.Pause();
+      delay == Micros(0) ? program.Pause() : work_time_.BeginWait(clock_.Now(), delay);
       IgnoreError(Wait(std::max<Micros>(delay, Millis(kLookMs))).status(), "the next wait has it");
       return KillProgram(program);
     }

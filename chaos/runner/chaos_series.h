@@ -76,7 +76,7 @@ class ChaosSeries {
   std::string Progress() const;
   absl::StatusOr<std::string> Do(const chaos::PlanStep& step);
   // Puts it among what happened.
-  absl::Status Tell(const std::string& what);
+  absl::Status Tell(const std::string& what, Micros time = Micros(0));
   // The members of all its groups have died.
   absl::Status EndGroups(const ChaosProgram& program);
   // And so have the producers of its transactions.

@@ -5,10 +5,7 @@
 #include <algorithm>
 #include <functional>
 #include <map>
-#include <memory>
 #include <string>
-#include <unordered_map>
-#include <utility>
 
 #include "absl/strings/str_format.h"
 #include "admin/configs.h"
@@ -16,9 +13,8 @@
 #include "admin/topics.h"
 #include "base/status_macros.h"
 #include "chaos/record_hash.h"
-#include "client/blocking/admin_client.h"
-#include "proto/kafka/messages/fetch.h"
-#include "storage/records/record_iterator.h"
+#include "checking/consumer.h"
+#include "client/blocking/blocking_brokers.h"
 
 namespace quorate {
 namespace {
@@ -35,30 +31,24 @@ constexpr int32_t kPieceBytes = 8 << 20;
 
 constexpr int32_t kEach = -1;  // partition of a topic
 
-// Leaders' addresses by partition, without those of topics that are gone.
-absl::StatusOr<std::map<PartitionKey, std::string>> LeadersOf(
-    AdminClient& client, const std::set<PartitionKey>& partitions) {
+// Leaders by partition, without those of topics that are gone.
+absl::StatusOr<std::map<PartitionKey, int32_t>> LeadersOf(
+    BrokerChannel& client, const std::set<PartitionKey>& partitions) {
   std::set<std::string> names;
   for (const auto& [topic, index] : partitions) names.insert(topic);
   Q_ASSIGN_OR_RETURN(const auto answer,
                      MetadataOf(client, std::vector(names.begin(), names.end())));
-  std::map<int32_t, std::string> brokers;
-  for (const auto& broker : answer.brokers) {
-    brokers[broker.node_id] = Endpoint{broker.host, broker.port}.ToString();
-  }
-  std::map<PartitionKey, std::string> leaders;
+  std::map<PartitionKey, int32_t> leaders;
   for (const auto& topic : answer.topics) {
     if (topic.error_code == Code(KafkaError::kUnknownTopicOrPartition)) continue;
     Q_RETURN_IF_ERROR(CheckCode(topic.error_code));
     for (const auto& partition : topic.partitions) {
       const PartitionKey key{topic.name.value_or(""), partition.partition_index};
       if (!partitions.contains(key) && !partitions.contains({key.first, kEach})) continue;
-      const auto leader = brokers.find(partition.leader_id);
-      if (leader == brokers.end()) {
+      if (partition.leader_id < 0)
         return absl::UnavailableError(
             absl::StrFormat("%s/%d has no leader", key.first, key.second));
-      }
-      leaders[key] = leader->second;
+      leaders[key] = partition.leader_id;
     }
   }
   return leaders;
@@ -69,25 +59,12 @@ using TakeRecord = std::function<void(const Record&)>;
 // Takes the records of one answer that count; returns where to go on.
 absl::StatusOr<int64_t> Take(const FetchedPartition& answer, int64_t at, const TakeRecord& take,
                              bool* has_gaps) {
-  auto aborted =
-      answer.aborted_transactions.value_or(std::vector<kafka::FetchResponse::AbortedTransaction>());
-  std::sort(aborted.begin(), aborted.end(),
-            [](const auto& a, const auto& b) { return a.first_offset < b.first_offset; });
-  auto next_aborted = aborted.begin();
-  std::set<int64_t> aborting;  // producers whose records do not count here
+  sim::AbortedProducers aborted(answer.aborted_transactions);
   const SharedBytes bytes = answer.records.bytes();
   std::string_view rest = bytes.view();
   while (const auto batch = chaos::TakeBatch(&rest)) {  // one that is cut short comes again
-    const int64_t producer = batch->producer_id().value();
-    for (; next_aborted != aborted.end() &&
-           next_aborted->first_offset <= batch->last_offset().value();
-         ++next_aborted) {
-      aborting.insert(next_aborted->producer_id);
-    }
     *has_gaps = *has_gaps || batch->base_offset().value() > at;
-    if (batch->is_control()) {
-      aborting.erase(producer);
-    } else if (!batch->is_transactional() || !aborting.contains(producer)) {
+    if (aborted.Counts(*batch)) {
       Q_RETURN_IF_ERROR(chaos::ForEachRecord(
           batch->bytes(), [&take, at](const RecordBatchView&, const Record& record) {
             if (record.offset.value() >= at) take(record);
@@ -98,88 +75,35 @@ absl::StatusOr<int64_t> Take(const FetchedPartition& answer, int64_t at, const T
   return at;
 }
 
-absl::StatusOr<FinalLog> ReadOne(AdminClient& client, const PartitionKey& partition,
-                                 const TakeRecord& take) {
-  FinalLog log;
-  Q_ASSIGN_OR_RETURN(log.start, OffsetAt(client, partition, kEarliest));
-  int64_t at = log.start;
-  while (true) {
+absl::Status ReadOne(BrokerChannel& client, const PartitionKey& partition, FinalLog* log,
+                     const TakeRecord& take) {
+  Q_ASSIGN_OR_RETURN(log->start, OffsetAt(client, partition, kEarliest));
+  for (int64_t at = log->start;;) {
     Q_ASSIGN_OR_RETURN(const auto found,
                        FetchRecords(client, partition, at, kPieceBytes, /*read_committed=*/true));
-    Q_ASSIGN_OR_RETURN(const int64_t next, Take(found, at, take, &log.has_gaps));
+    Q_ASSIGN_OR_RETURN(const int64_t next, Take(found, at, take, &log->has_gaps));
     if (next >= found.last_stable_offset || next == at) {
-      if (next < found.high_watermark) log.end = next;
-      return log;
+      if (next < found.high_watermark) log->end = next;
+      return absl::OkStatus();
     }
     at = next;
   }
 }
 
-// Connections to leaders, made when they are needed.
-class Leaders {
- public:
-  explicit Leaders(ClusterAccess login) : login_(std::move(login)) {}
-
-  absl::StatusOr<AdminClient*> At(const std::string& address) {
-    std::unique_ptr<AdminClient>& client = clients_[address];
-    if (client == nullptr) {
-      Q_ASSIGN_OR_RETURN(client, AdminClient::Connect(login_.At(address), kFinalReadTimeoutMs));
-    }
-    return client.get();
-  }
-
- private:
-  const ClusterAccess login_;
-  std::map<std::string, std::unique_ptr<AdminClient>> clients_;
-};
-
-absl::Status ReadFinalLogsOnce(const ClusterAccess& access,
-                               const std::set<PartitionKey>& partitions, FinalLogs* out) {
-  FinalLogs& logs = *out;
-  logs.clear();
-  Q_ASSIGN_OR_RETURN(const auto first, AdminClient::Connect(access, kFinalReadTimeoutMs));
-  Q_ASSIGN_OR_RETURN(const auto leaders, LeadersOf(*first, partitions));
-  Leaders clients(access);
-  std::map<std::string, std::string> policies;  // by topic
-  for (const auto& [partition, leader] : leaders) {
-    Q_ASSIGN_OR_RETURN(AdminClient* const client, clients.At(leader));
-    std::unordered_map<uint64_t, int32_t> records;
-    std::vector<int64_t> offsets;
-    Q_ASSIGN_OR_RETURN(FinalLog log, ReadOne(*client, partition, [&](const Record& record) {
-                         ++records[chaos::HashOf(record)];
-                         offsets.push_back(record.offset.value());
-                       }));
-    const auto [policy, is_new] = policies.try_emplace(partition.first);
-    if (is_new)
-      policy->second = TopicConfigValue(*client, partition.first, "cleanup.policy").value_or("");
-    log.is_compacted = policy->second.find("compact") != std::string::npos;
-    log.records = std::move(records);
-    log.offsets = std::move(offsets);
-    logs[partition] = std::move(log);
-  }
-  return absl::OkStatus();
-}
-
-absl::Status ReadRecordsOnce(
-    const ClusterAccess& access, const std::string& topic,
-    const std::function<std::optional<std::string>(const Record&)>& name_of,
-    std::vector<NamedRecord>* out) {
-  std::vector<NamedRecord>& found = *out;
-  found.clear();
-  Q_ASSIGN_OR_RETURN(const auto first, AdminClient::Connect(access, kFinalReadTimeoutMs));
-  Q_ASSIGN_OR_RETURN(const auto leaders, LeadersOf(*first, {{topic, kEach}}));
-  if (leaders.empty()) return absl::NotFoundError("there is no topic " + topic);
-  Leaders clients(access);
-  for (const auto& [partition, leader] : leaders) {
-    Q_ASSIGN_OR_RETURN(AdminClient* const client, clients.At(leader));
-    const auto take = [&found, &name_of, index = partition.second](const Record& record) {
-      if (const std::optional<std::string> name = name_of(record)) {
-        found.push_back({index, record.offset.value(), chaos::HashOf(record), *name});
-      }
-    };
-    Q_RETURN_IF_ERROR(ReadOne(*client, partition, take).status());
-  }
-  return absl::OkStatus();
+// Calls `read` for each partition that exists. When a leader moves, it calls `reset` and starts
+// over.
+absl::Status AtEachLeader(
+    const ClusterAccess& access, const std::set<PartitionKey>& partitions,
+    absl::FunctionRef<void()> reset,
+    absl::FunctionRef<absl::Status(BrokerChannel&, const PartitionKey&)> read) {
+  return WhileLeadersMove(kPatience, [&]() -> absl::Status {
+    reset();
+    Q_ASSIGN_OR_RETURN(auto brokers, BlockingBrokers::Connect(access, kFinalReadTimeoutMs));
+    Q_ASSIGN_OR_RETURN(const auto leaders, LeadersOf(brokers, partitions));
+    for (const auto& [partition, leader] : leaders)
+      Q_RETURN_IF_ERROR(read(brokers.At(leader), partition));
+    return absl::OkStatus();
+  });
 }
 
 }  // namespace
@@ -200,8 +124,23 @@ absl::StatusOr<FinalLogs> ReadFinalLogs(const ClusterAccess& access,
                                         const std::set<PartitionKey>& partitions) {
   FinalLogs logs;
   if (partitions.empty()) return logs;
-  Q_RETURN_IF_ERROR(
-      WhileLeadersMove(kPatience, [&] { return ReadFinalLogsOnce(access, partitions, &logs); }));
+  std::map<std::string, std::string> policies;  // by topic
+  const auto read = [&](BrokerChannel& leader, const PartitionKey& partition) -> absl::Status {
+    FinalLog& log = logs[partition];
+    const auto [policy, is_new] = policies.try_emplace(partition.first);
+    if (is_new)
+      policy->second = TopicConfigValue(leader, partition.first, "cleanup.policy").value_or("");
+    log.is_compacted = policy->second.find("compact") != std::string::npos;
+    return ReadOne(leader, partition, &log, [&log](const Record& record) {
+      ++log.records[chaos::HashOf(record)];
+      log.offsets.push_back(record.offset.value());
+    });
+  };
+  const auto reset = [&] {
+    logs.clear();
+    policies.clear();
+  };
+  Q_RETURN_IF_ERROR(AtEachLeader(access, partitions, reset, read));
   return logs;
 }
 
@@ -209,8 +148,18 @@ absl::StatusOr<std::vector<NamedRecord>> ReadRecords(
     const ClusterAccess& access, const std::string& topic,
     const std::function<std::optional<std::string>(const Record&)>& name_of) {
   std::vector<NamedRecord> found;
-  Q_RETURN_IF_ERROR(
-      WhileLeadersMove(kPatience, [&] { return ReadRecordsOnce(access, topic, name_of, &found); }));
+  bool exists = false;
+  const auto read = [&](BrokerChannel& leader, const PartitionKey& partition) {
+    exists = true;
+    FinalLog log;
+    return ReadOne(leader, partition, &log, [&](const Record& record) {
+      if (const std::optional<std::string> name = name_of(record))
+        found.push_back({partition.second, record.offset.value(), chaos::HashOf(record), *name});
+    });
+  };
+  Q_RETURN_IF_ERROR(AtEachLeader(
+      access, {{topic, kEach}}, [&] { found.clear(); }, read));
+  if (!exists) return absl::NotFoundError("there is no topic " + topic);
   return found;
 }
 

@@ -10,6 +10,7 @@
 
 #include "chaos/record_hash.h"
 #include "client/blocking/testing/answering_broker.h"
+#include "proto/kafka/messages/describe_cluster.h"
 #include "proto/kafka/messages/fetch.h"
 #include "proto/kafka/messages/list_offsets.h"
 #include "proto/kafka/messages/metadata.h"
@@ -55,6 +56,9 @@ class FinalLogsTest : public testing::Test {
   };
 
   void SetUp() override {
+    kafka::DescribeClusterResponse cluster;
+    cluster.brokers.push_back({1, broker.endpoint().host, broker.endpoint().port, {}});
+    broker.Say<kafka::DescribeClusterRequest>(cluster);
     broker.On<kafka::MetadataRequest>([this](const auto& request) { return Metadata(request); });
     broker.On<kafka::ListOffsetsRequest>([this](const auto& request) {
       EXPECT_EQ(request.topics.at(0).partitions.at(0).timestamp, -2);  // the first one
@@ -67,10 +71,6 @@ class FinalLogsTest : public testing::Test {
 
   kafka::MetadataResponse Metadata(const kafka::MetadataRequest& request) {
     kafka::MetadataResponse response;
-    auto& node = response.brokers.emplace_back();
-    node.node_id = 1;
-    node.host = broker.endpoint().host;
-    node.port = broker.endpoint().port;
     for (const auto& asked : request.topics.value()) {
       auto& topic = response.topics.emplace_back();
       topic.name = asked.name;

@@ -17,8 +17,8 @@
 #include "absl/status/status.h"
 #include "base/ids.h"
 #include "base/mutex.h"
+#include "base/posix/child_process.h"
 #include "base/posix/posix_clock.h"
-#include "cluster/child_process.h"
 #include "node/stop_signal.h"
 
 namespace quorate {

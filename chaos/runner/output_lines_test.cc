@@ -23,6 +23,19 @@ TEST(OutputLinesTest, AfterACrashRepeatedLinesAreOnlyCounted) {
   EXPECT_EQ(lines.last_line(), "KeyError");
 }
 
+TEST(OutputLinesTest, TheReportGetsWhatATerminalLeavesOutButNoSecret) {
+  OutputLines lines(" | ", /*is_brief=*/true);
+  std::string shown;
+  for (int i = 1; i <= 99; ++i) {
+    lines.SetTime(MonoTime(Millis(100 * i)));
+    shown += lines.Add("line " + std::to_string(i) + " password=x\n");
+  }
+  EXPECT_EQ(std::ranges::count(shown, '\n'), OutputLines::kBriefLines + 1);
+  const std::string log = lines.Around(MonoTime(Millis(5000)), MonoTime());
+  EXPECT_TRUE(log.starts_with("0:03 | line 31 password=[hidden]\n")) << log;
+  EXPECT_TRUE(log.ends_with("0:06 | line 60 password=[hidden]\n")) << log;
+}
+
 TEST(OutputLinesTest, AnEndlessLineIsWrapped) {
   const std::string full(OutputLines::kMaxLineBytes, 'x');
   EXPECT_EQ(OutputLines("").Add(full + "y\n"), full + "\ny\n");

@@ -14,8 +14,8 @@
 #include "chaos/record_hash.h"
 #include "chaos/runner/final_logs.h"
 #include "chaos/runner/id_command.h"
-#include "chaos/runner/results_command.h"
 #include "chaos/runner/test_registry.h"
+#include "chaos/runner/user_command.h"
 #include "chaos/service/stored_keys.h"
 
 namespace quorate {

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "base/posix/child_process.h"
 #include "chaos/runner/process_group_guard.h"
-#include "cluster/child_process.h"
 
 namespace quorate {
 

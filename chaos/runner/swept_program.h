@@ -17,13 +17,13 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "base/posix/child_process.h"
 #include "base/posix/posix_clock.h"
 #include "chaos/runner/chaos_control.h"
 #include "chaos/runner/process_group_guard.h"
 #include "chaos/runner/program_ends.h"
 #include "chaos/service/service_options.h"
 #include "chaos/sweep/try_director.h"
-#include "cluster/child_process.h"
 
 namespace quorate {
 

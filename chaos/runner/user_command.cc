@@ -121,4 +121,15 @@ std::optional<CommandOutcome> UserCommand::Wait(Millis time) {
   }
 }
 
+absl::StatusOr<std::string> RunResultsCommand(const std::string& command,
+                                              const KeptCluster& cluster, Millis timeout) {
+  CommandOutcome outcome = UserCommand::Run({"--results-command", command, "", timeout}, cluster);
+  Q_RETURN_IF_ERROR(outcome.status);
+  // A pipeline exits with 0 although its query has failed.
+  if (!outcome.output.empty() || outcome.errors.empty()) return std::move(outcome.output);
+  return absl::UnavailableError(
+      "--results-command printed only to stderr: " +
+      chaos::Excerpt(std::string(absl::StripAsciiWhitespace(outcome.errors)), kMaxQuotedOutput));
+}
+
 }  // namespace quorate

@@ -14,9 +14,9 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/clock.h"
+#include "base/posix/child_process.h"
 #include "base/posix/posix_clock.h"
 #include "chaos/runner/process_group_guard.h"
-#include "cluster/child_process.h"
 #include "cluster/kept_clusters.h"
 
 namespace quorate {
@@ -66,5 +66,10 @@ class UserCommand {
   std::array<int, 3> watched_ = {-1, -1, -1};  // its output, its errors, and its end
   CommandOutcome outcome_;
 };
+
+// The standard output of --results-command. BLOCKS. ERRORS: as CommandOutcome.
+absl::StatusOr<std::string> RunResultsCommand(const std::string& command,
+                                              const KeptCluster& cluster,
+                                              Millis timeout = Millis(10'000));
 
 }  // namespace quorate

@@ -60,6 +60,7 @@ class DependencyProxy::Relay {
     if (std::exchange(is_calling_, true)) return true;
     const DependencyDirector::Fate fate = director.OnCall({proxy_.name_, service_, bytes});
     is_doomed_ = fate == DependencyDirector::Fate::kDoomed;
+    if (fate == DependencyDirector::Fate::kHang) FailFor(director.HangTime());
     return fate != DependencyDirector::Fate::kClose;
   }
 
@@ -67,12 +68,15 @@ class DependencyProxy::Relay {
   bool MaybeFail(std::string_view bytes) {
     std::string error = proxy_.env_.director->ErrorFor({proxy_.name_, service_, bytes});
     if (error.empty()) return false;
-    has_failed_ = true;
     client_.connection->Send({SharedBytes::FromString(std::move(error))});
-    proxy_.env_.loop->RunAfter(kCloseAfterError, proxy_.guard_.Wrap([proxy = &proxy_, id = id_] {
-      proxy->relays_.erase(id);
-    }));
+    FailFor(kCloseAfterError);
     return true;
+  }
+
+  void FailFor(Micros time) {
+    has_failed_ = true;
+    proxy_.env_.loop->RunAfter(
+        time, proxy_.guard_.Wrap([proxy = &proxy_, id = id_] { proxy->relays_.erase(id); }));
   }
 
   void OnRead(End& from, std::string_view bytes) {
@@ -80,6 +84,7 @@ class DependencyProxy::Relay {
     if (to == nullptr) return;  // This end only waits until the last bytes for it have left.
     if (has_failed_ || (&from == &client_ && !is_calling_ && MaybeFail(bytes))) return;
     if (!Admit(from, bytes)) return Destroy();
+    if (has_failed_) return;
     to->Send({SharedBytes::FromString(std::string(bytes))});
     if (to->unsent_bytes() > kRelayMaxUnsent) from.connection->PauseReading();
   }

@@ -14,6 +14,7 @@
 #include <string_view>
 
 #include "absl/status/status.h"
+#include "base/clock.h"
 #include "base/guard.h"
 #include "base/network.h"
 
@@ -36,6 +37,7 @@ class DependencyDirector {
     kPass,
     kClose,   // the connection closes, and the call never arrives
     kDoomed,  // the call arrives; its response closes the connection, and OnDoomedResponse follows
+    kHang,    // the call never arrives, and the connection closes after HangTime
   };
 
   virtual ~DependencyDirector() = default;
@@ -44,6 +46,7 @@ class DependencyDirector {
   // What the client gets in place of the dependency's response. Empty: OnCall decides.
   virtual std::string ErrorFor(const Call& /*call*/) { return ""; }
   virtual Fate OnCall(const Call& call) = 0;
+  virtual Micros HangTime() { return Micros(0); }
   // Also if the connection closes without a response.
   virtual void OnDoomedResponse() = 0;
 };

@@ -109,6 +109,15 @@ TEST_F(DependencyProxyTest, CallsGetAnErrorInTheirProtocolForATime) {
   EXPECT_EQ(Call(http).got, http);
 }
 
+TEST_F(DependencyProxyTest, CallsHangAndNeverArrive) {
+  calls_.Arm("db", DependencyDirector::Fate::kHang, 3 * kCallTime);
+  const CallEnd& first = Call("first");
+  EXPECT_FALSE(Call("second").is_closed || first.is_closed);
+  world_.RunUntil(world_.now() + 2 * kCallTime);
+  EXPECT_TRUE(first.is_closed && servers_.front().got.empty() && servers_.back().got.empty());
+  EXPECT_EQ(Call("third").got, "third");
+}
+
 TEST_F(DependencyProxyTest, AnOutageEnds) {
   calls_.Arm("db", DependencyDirector::Fate::kClose, 3 * kCallTime);
   EXPECT_TRUE(Call("first").is_closed);

@@ -1,5 +1,6 @@
 #include "chaos/service/planned_calls.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/check.h"
@@ -46,16 +47,21 @@ bool PlannedCalls::has_struck() const {
 
 bool PlannedCalls::IsReachable(std::string_view dependency) {
   const MutexLock lock(&mu_);
-  return !has_struck_ || http_status_ != 0 || dependency != dependency_ ||
+  return !has_struck_ || http_status_ != 0 || fate_ == Fate::kHang || dependency != dependency_ ||
          clock_.Now() >= outage_end_;
 }
 
 DependencyDirector::Fate PlannedCalls::OnCall(const Call& call) {
   const MutexLock lock(&mu_);
   if (fate_ == Fate::kPass || call.dependency != dependency_) return Fate::kPass;
-  has_struck_ = true;
-  outage_end_ = clock_.Now() + outage_;
+  if (!std::exchange(has_struck_, true)) outage_end_ = clock_.Now() + outage_;
+  if (fate_ == Fate::kHang) return clock_.Now() < outage_end_ ? fate_ : Fate::kPass;
   return std::exchange(fate_, Fate::kPass);
+}
+
+Micros PlannedCalls::HangTime() {
+  const MutexLock lock(&mu_);
+  return std::max(outage_end_ - clock_.Now(), Micros(0));
 }
 
 }  // namespace quorate::chaos

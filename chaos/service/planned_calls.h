@@ -21,7 +21,7 @@ class PlannedCalls final : public DependencyDirector {
   explicit PlannedCalls(const Clock* clock) : clock_(*clock) {}
 
   // The next call to `dependency` has this fate, and the dependency is then unreachable for
-  // `outage`.
+  // `outage`. With kHang, all calls hang for that time instead.
   void Arm(std::string dependency, Fate fate, Micros outage);
   // From the next call to `dependency` in a known protocol on, such calls get an error for `time`.
   void ArmErrors(std::string dependency, int http_status, Micros time);
@@ -32,6 +32,7 @@ class PlannedCalls final : public DependencyDirector {
   bool IsReachable(std::string_view dependency) override;
   std::string ErrorFor(const Call& call) override;
   Fate OnCall(const Call& call) override;
+  Micros HangTime() override;
   void OnDoomedResponse() override {}
 
  private:

@@ -117,6 +117,9 @@ absl::Status CheckResults(const ServiceOptions& options) {
     Q_RETURN_IF_ERROR(RefuseIf(is_given && !options.has_inputs(),
                                absl::StrFormat("%s needs --input or --input-command", option)));
   }
+  Q_RETURN_IF_ERROR(RefuseIf(
+      options.no_results && (options.has_results() || !options.verify_command.empty()),
+      "--no-results cannot be combined with --results, --results-command or --verify-command"));
   Q_RETURN_IF_ERROR(RefuseIf(options.allow_duplicates && !options.has_results(),
                              "--allow-duplicates needs --results-command or --results"));
   Q_RETURN_IF_ERROR(RefuseIf(options.expects_baseline() && !options.has_results(),
@@ -215,6 +218,7 @@ std::string ServiceOptions::Arguments() const {
   for (const std::string& one : dependencies) add("--dependency", one);
   for (const std::string& one : services) add("--service", one);
   if (allow_duplicates) words.emplace_back("--allow-duplicates");
+  if (no_results) words.emplace_back("--no-results");
   if (schema_registry) words.emplace_back("--schema-registry");
   if (poison) words.emplace_back("--poison");
   if (!program.empty()) words.emplace_back("--");

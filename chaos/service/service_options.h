@@ -46,7 +46,8 @@ struct ServiceOptions {
   std::string verify_command;
   std::string expect = "one";
   bool allow_duplicates = false;
-  int stall_timeout = 0;  // seconds; 0: the default
+  bool no_results = false;  // It may pass although its results are not compared.
+  int stall_timeout = 0;    // seconds; 0: the default
 
   std::string topic() const { return input.substr(0, input.find('=')); }
   std::string file() const;  // empty: there is none

@@ -9,7 +9,6 @@
 #include <algorithm>
 #include <chrono>
 
-#include "base/check.h"
 #include "base/clock.h"
 
 namespace quorate::chaos {
@@ -21,10 +20,11 @@ class WorkTime {
 
   // For each wait of the plan, before the first one begins.
   void Expect(Micros wait) { idle_ += IdlePartOf(wait); }
-  // REQUIRES: it was expected, and the one before it is over.
+  // An expected one does not take place.
+  void Cancel(Micros wait) { idle_ -= IdlePartOf(wait); }
+  // REQUIRES: it was expected.
   void BeginWait(MonoTime now, Micros wait) {
-    QCHECK(now >= begin_ + wait_);
-    idle_before_ += IdlePartOf(wait_);
+    idle_before_ = IdleUntil(now);
     begin_ = now;
     wait_ = wait;
   }

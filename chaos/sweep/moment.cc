@@ -26,6 +26,7 @@ constexpr FailureName kFailureNames[] = {
     {"lose-tail", "acknowledged by a leader that died before replication"},
     {"reject", "rejected with "},
     {"delay-kill", "killed while the write was delayed"},
+    {"long-delay", "killed after its writes had been delayed for 40 s"},
     {"kill-during", "killed while processing"},
     {"terminate", "shut down by SIGTERM"},
     {"zombie", "paused while a second instance took over"},

@@ -27,6 +27,7 @@ enum class Mishap {
   kLoseTail,         // a write with acks=1 is acknowledged and lost, as when its leader dies
   kReject,           // a write or a commit gets PermanentError
   kDelayKill,        // writes are held back past the next automatic commit; then a kill
+  kLongDelay,        // writes are held back for kLongDelayTime; then a kill
   kKillDuring,       // a kill while the program processes what it has read
   kTerminate,        // SIGTERM
   kZombie,           // the program is paused, a second instance takes over, and the first resumes
@@ -49,7 +50,9 @@ enum class Origin {
   kDependency,  // a call to a dependency
 };
 
-// Longer than a few retries, and than the timeouts that applications usually choose.
+// Longer than a request timeout of 30 s, and the automatic commit after it.
+inline constexpr Micros kLongDelayTime = Millis(40'000);
+// Longer than a few retries.
 inline constexpr Micros kOutageTime = Millis(12'000);
 bool LastsForOutageTime(Mishap mishap);
 

@@ -119,7 +119,8 @@ void AddResultTries(std::vector<Moment>* moments) {
     } else if (moment.Is(ApiKey::kProduce)) {
       moment.planned.push_back(Mishap::kReject);
       if (is_first)
-        moment.planned.insert(moment.planned.end(), {Mishap::kDelayKill, Mishap::kZombie});
+        moment.planned.insert(moment.planned.end(),
+                              {Mishap::kDelayKill, Mishap::kLongDelay, Mishap::kZombie});
     } else if (moment.is_read()) {
       // Each round takes another seventh of the processing time.
       moment.delay = processing * (1 + (moment.round + 1) % 6) / 7;

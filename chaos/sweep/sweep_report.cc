@@ -13,8 +13,8 @@
 #include "absl/strings/strip.h"
 #include "base/json_parse.h"
 #include "base/printable.h"
-#include "chaos/page_parts.h"
 #include "chaos/report.h"
+#include "security/login/hide_secrets.h"
 
 namespace quorate::chaos {
 namespace {
@@ -30,8 +30,7 @@ constexpr char kSquares[] = R"(
 .sq{display:inline-block;width:1.6rem;height:1.6rem;line-height:1.6rem;border-radius:.25rem;
 text-align:center;font-weight:700;text-decoration:none;color:var(--page);background:var(--dim)}
 .sq.survived{background:var(--good)}.sq.failed{background:var(--bad)}
-a.sq:hover,a.sq:focus-visible,.card:target{outline:3px solid var(--curve);outline-offset:1px}
-pre{font:.85em/1.5 ui-monospace,monospace;white-space:pre-wrap;margin:.5rem 0}
+a.sq:hover,a.sq:focus-visible{outline:3px solid var(--curve);outline-offset:1px}
 )";
 
 // The findings or the notes of a try; each text without the failure, which the try's name says.
@@ -66,9 +65,8 @@ std::string Title(const Moment& moment) {
 
 std::string Spaced(Outcome outcome) { return absl::StrReplaceAll(WordFor(outcome), {{"-", " "}}); }
 
-std::string OutcomeText(const Sweep& sweep, Outcome outcome) {
-  return outcome == Outcome::kSurvived && !sweep.coverage.covers_results ? "without a finding"
-                                                                         : Spaced(outcome);
+std::string OutcomeText(Outcome outcome) {
+  return outcome == Outcome::kSurvived ? "without a finding" : Spaced(outcome);
 }
 
 // For a try that has not run.
@@ -84,9 +82,28 @@ const char* HowToRun(const Try& one) {
              : "a longer backlog needs more lines in --input";
 }
 
-bool SurvivesAll(const Sweep& sweep) {
+// Of the tries that were judged. A delay that ends at the next commit has no certain length.
+FaultLimits LimitsOf(const Sweep& sweep) {
+  FaultLimits limits;
+  for (const Try& one : sweep.tally.tries()) {
+    if (one.outcome < Outcome::kSurvived) continue;
+    if (one.aim.mishap == Mishap::kLongDelay) limits.delay = kLongDelayTime;
+    if (one.aim.mishap == Mishap::kOutage)
+      (one.aim.origin == Origin::kKafka ? limits.outage : limits.dependency_outage) = kOutageTime;
+  }
+  return limits;
+}
+
+// Why the absence of findings proves nothing; empty if it does.
+std::string DoubtOfSweep(const Sweep& sweep) {
   const Tally& tally = sweep.tally;
-  return Unproven(sweep).empty() && tally.Count(Outcome::kSurvived) == tally.CountTried();
+  if (sweep.was_interrupted) return "interrupted";
+  if (tally.Count(Outcome::kNotJudged) > 0) return "not every try could be checked";
+  if (tally.Count(Outcome::kSurvived) + tally.Count(Outcome::kAccepted) == 0)
+    return "no try was checked";
+  return sweep.needs_results && sweep.coverage.consumes && !sweep.coverage.covers_results
+             ? kResultsNotCompared
+             : "";
 }
 
 std::string Summary(const Sweep& sweep) {
@@ -96,7 +113,7 @@ std::string Summary(const Sweep& sweep) {
       absl::StrFormat("%s, %s tried in %s: %d %s",
                       Counted(static_cast<int64_t>(tally.moments().size()), "injection point"),
                       Counted(tried, "fault"), TimeText(sweep.took),
-                      tally.Count(Outcome::kSurvived), OutcomeText(sweep, Outcome::kSurvived));
+                      tally.Count(Outcome::kSurvived), OutcomeText(Outcome::kSurvived));
   for (const Outcome outcome : {Outcome::kFailed, Outcome::kAccepted, Outcome::kNotReached,
                                 Outcome::kNotJudged, Outcome::kSkipped, Outcome::kLeftOut}) {
     if (tally.Count(outcome) == 0) continue;
@@ -104,23 +121,27 @@ std::string Summary(const Sweep& sweep) {
                           outcome == Outcome::kLeftOut || outcome == Outcome::kSkipped ? ";" : ",",
                           tally.Count(outcome), Spaced(outcome));
   }
+  text += "; " + LimitsOf(sweep).Text();
   if (!sweep.coverage.covers_results) text += "; results not checked";
-  if (sweep.was_interrupted) text += "; interrupted";
-  return ResultLine(OutcomeOfSweep(sweep), text);
+  const TestOutcome outcome = OutcomeOfSweep(sweep);
+  if (outcome == TestOutcome::kInconclusive || sweep.was_interrupted)
+    text += "; " + DoubtOfSweep(sweep);
+  return ResultLine(outcome, text);
 }
 
-std::vector<std::string> Untried(const Sweep& sweep) {
-  std::vector<std::string> lines = sweep.coverage.Lines();
+Coverage CoverageOfSweep(const Sweep& sweep) {
+  Coverage coverage = sweep.coverage;
+  coverage.not_checked.push_back(LimitsOf(sweep).Beyond());
+  coverage.not_checked.emplace_back(
+      "two faults at once, and those of several brokers (needs `quorate chaos run`)");
   if (sweep.unsteady > 0) {
-    lines.push_back(
-        absl::StrFormat("not tried: %s that occurred in only one of the two fault-free runs",
-                        Counted(sweep.unsteady, "injection point")));
+    coverage.not_checked.push_back(Counted(sweep.unsteady, "injection point") +
+                                   " that occurred in only one of the two fault-free runs");
   }
-  if (sweep.alike > 0) {
-    lines.push_back(absl::StrFormat("not tried: %s like those before them",
-                                    Counted(sweep.alike, "later injection point")));
-  }
-  return lines;
+  if (sweep.alike > 0)
+    coverage.not_checked.push_back(Counted(sweep.alike, "later injection point") +
+                                   " like those before them");
+  return coverage;
 }
 
 std::string Some(const std::vector<const Try*>& tries) {
@@ -167,7 +188,8 @@ void AddFindingLines(const Sweep& sweep, std::vector<std::string>* lines) {
 // All that is known of a try that failed or was not judged, as plain text.
 std::string StoryOf(const Try& one) {
   std::string text = absl::StrJoin(one.result.story, "\n");
-  if (!one.result.said.empty()) text += "\n\nLast output of the application:\n" + one.result.said;
+  if (!one.result.said.empty())
+    text += "\n\nLast output of the application:\n" + HideSecrets(one.result.said);
   return text;
 }
 
@@ -181,7 +203,7 @@ std::string Square(const Sweep& sweep, size_t index) {
                            : one.outcome == Outcome::kFailed ? "&#10007;"
                                                              : "&ndash;";
   const std::string label =
-      Escaped(absl::StrFormat("%s: %s", MishapText(sweep, one), OutcomeText(sweep, one.outcome)));
+      Escaped(absl::StrFormat("%s: %s", MishapText(sweep, one), OutcomeText(one.outcome)));
   const std::string looks = absl::StrFormat("class=\"sq %s\" title=\"%s\" aria-label=\"%s\"",
                                             WordFor(one.outcome), label, label);
   if (HasStory(one)) return absl::StrFormat("<a href=\"#try-%d\" %s>%s</a>", index, looks, sign);
@@ -210,52 +232,46 @@ std::string Grid(const Sweep& sweep) {
   return page + "</table>";
 }
 
-std::string Card(const Sweep& sweep, size_t index) {
+TestReport::Card CardOfTry(const Sweep& sweep, size_t index) {
   const Try& one = sweep.tally.tries()[index];
-  const bool failed = one.outcome == Outcome::kFailed;
-  std::string card = absl::StrFormat(
-      "<div class=\"card%s\" id=\"try-%d\"><p><b>%s</b>, %s%s</p>", failed ? "" : " ok", index,
-      Escaped(Title(sweep.tally.moments()[one.moment])), MishapText(sweep, one),
-      failed ? absl::StrFormat(", %d of %d times", one.failures, one.judged) : "");
+  TestReport::Card card{.label = Title(sweep.tally.moments()[one.moment]),
+                        .text = MishapText(sweep, one),
+                        .is_bad = one.outcome == Outcome::kFailed,
+                        .log = StoryOf(one),
+                        .command = Again(sweep, one),
+                        .id = absl::StrFormat("try-%d", index)};
+  if (card.is_bad) absl::StrAppendFormat(&card.text, ", %d of %d times", one.failures, one.judged);
   if (one.outcome == Outcome::kNotJudged)
-    card += "<p>Not judged: " + Escaped(one.result.not_judged) + "</p>";
+    card.details.emplace_back("Not judged", one.result.not_judged);
   for (const json& finding : ListOf(one, "findings")) {
-    const std::string accepted = finding.value("accepted", "");
-    absl::StrAppendFormat(
-        &card, "<p>%s</p><p><b>%s</b> %s</p>", Escaped(finding.value("text", "")),
-        accepted.empty() ? "How to avoid it:" : "Accepted:",
-        Escaped(accepted.empty() ? AdviceText(finding.value("advice", "")) : accepted));
+    card.details.emplace_back("Finding", finding.value("text", ""));
+    finding.contains("accepted")
+        ? card.details.emplace_back("Accepted", finding.value("accepted", ""))
+        : card.details.emplace_back("How to avoid it", AdviceText(finding.value("advice", "")));
   }
-  return absl::StrFormat("%s<pre>%s</pre><p class=\"dim\">Again: <code>%s</code></p></div>", card,
-                         Escaped(StoryOf(one)), Escaped(Again(sweep, one)));
+  return card;
 }
 
-std::string JunitBody(const Sweep& sweep, const Try& one) {
-  if (one.outcome == Outcome::kSurvived) return "";
-  if (one.outcome == Outcome::kNotJudged)
-    return absl::StrFormat("<error message=\"%s\"/>", Escaped(one.result.not_judged));
-  if (one.outcome != Outcome::kFailed)
-    return absl::StrFormat("<skipped message=\"%s\"/>", Spaced(one.outcome));
+TestReport::Case CaseOfTry(const Sweep& sweep, const Try& one) {
+  using enum TestReport::Case::State;
+  const std::string name = one.aim.ToString();
+  if (one.outcome == Outcome::kSurvived) return {name};
+  if (one.outcome == Outcome::kNotJudged) return {name, kError, one.result.not_judged};
+  if (one.outcome != Outcome::kFailed) return {name, kSkipped, Spaced(one.outcome)};
   std::string text;
   for (const json& finding : ListOf(one, "findings")) {
     if (finding.contains("accepted")) continue;
     absl::StrAppendFormat(&text, "%s\n  %s\n", finding.value("text", ""),
                           AdviceText(finding.value("advice", "")));
   }
-  return absl::StrFormat("<failure message=\"%s\">%s</failure>",
-                         Escaped(text.substr(0, text.find('\n'))),
-                         Escaped(text + "\n" + StoryOf(one) + "\n\n" + Again(sweep, one)));
+  return {name, kFailed, text + "\n" + StoryOf(one) + "\n\n" + Again(sweep, one)};
 }
 
 }  // namespace
 
 TestOutcome OutcomeOfSweep(const Sweep& sweep) {
-  const Tally& tally = sweep.tally;
-  if (tally.Count(Outcome::kFailed) > 0) return TestOutcome::kFailed;
-  const bool has_result = tally.Count(Outcome::kSurvived) + tally.Count(Outcome::kAccepted) > 0;
-  return has_result && tally.Count(Outcome::kNotJudged) == 0 && !sweep.was_interrupted
-             ? TestOutcome::kPassed
-             : TestOutcome::kInconclusive;
+  if (sweep.tally.Count(Outcome::kFailed) > 0) return TestOutcome::kFailed;
+  return DoubtOfSweep(sweep).empty() ? TestOutcome::kPassed : TestOutcome::kInconclusive;
 }
 
 std::string Unproven(const Sweep& sweep) {
@@ -274,16 +290,6 @@ std::string Unproven(const Sweep& sweep) {
     gaps.push_back(
         absl::StrFormat("%d of %d tries, which were %s", count, tally.tries().size(), why));
   return absl::StrJoin(gaps, ". Also ");
-}
-
-std::string Boast(const Sweep& sweep) {
-  const Tally& tally = sweep.tally;
-  const int64_t untried = std::ssize(tally.tries()) - tally.CountTried();
-  return absl::StrFormat("%s %d of %s%s%s",
-                         Unproven(sweep).empty() ? "survives" : "has no finding in",
-                         tally.Count(Outcome::kSurvived), Counted(tally.CountTried(), "failure"),
-                         sweep.coverage.covers_results ? "" : "; its results were not checked",
-                         untried == 0 ? "" : absl::StrFormat("; %d more not tried", untried));
 }
 
 std::string FirstNews(const Try& one) {
@@ -316,8 +322,7 @@ std::vector<std::string> SweepLines(const Sweep& sweep) {
           .push_back(&one);
   }
   for (const auto& [what, tries] : others) lines.push_back(what + ": " + Some(tries));
-  for (std::string& line : Untried(sweep)) lines.push_back(std::move(line));
-  if (SurvivesAll(sweep)) lines.push_back("For a README: " + Boast(sweep));
+  for (std::string& line : CoverageOfSweep(sweep).Lines()) lines.push_back(std::move(line));
   if (const std::string unproven = Unproven(sweep); !unproven.empty())
     lines.push_back("unproven: " + unproven);
   lines.push_back(Summary(sweep));
@@ -352,9 +357,11 @@ std::string SweepJson(const Sweep& sweep) {
                     {"moments", sweep.tally.moments().size()},
                     {"moments_not_tried", sweep.unsteady + sweep.alike},
                     {"outcomes", counts},
-                    {"summary", Boast(sweep)},
+                    {"summary", Summary(sweep)},
+                    {"longest_delay_ms", LimitsOf(sweep).delay / Millis(1)},
+                    {"longest_outage_ms", LimitsOf(sweep).outage / Millis(1)},
                     {"checked", sweep.coverage.checked},
-                    {"not_checked", sweep.coverage.not_checked},
+                    {"not_checked", CoverageOfSweep(sweep).not_checked},
                     {"results_checked", sweep.coverage.covers_results},
                     {"unproven", Unproven(sweep)},
                     {"took_ms", std::chrono::duration_cast<Millis>(sweep.took).count()},
@@ -362,49 +369,32 @@ std::string SweepJson(const Sweep& sweep) {
   return all.dump(2, ' ', false, json::error_handler_t::replace) + "\n";
 }
 
-std::string SweepPage(const Sweep& sweep) {
-  const Tally& tally = sweep.tally;
-  const bool all = SurvivesAll(sweep);
-  std::string page = PageHead(sweep.subject + " at each injection point", kSquares);
-  absl::StrAppendFormat(&page,
-                        "<h1><code>%s</code> at each injection point</h1><p class=\"sum %s\">%s</p>"
-                        "<p class=\"dim\">It %s.</p>",
-                        Escaped(sweep.subject),
-                        all                                 ? "good"
-                        : tally.Count(Outcome::kFailed) > 0 ? "bad"
-                                                            : "",
-                        Summary(sweep), Boast(sweep));
-  for (const std::string& line : Untried(sweep))
-    page += "<p class=\"dim\">" + Escaped(line) + "</p>";
+TestReport ReportOfSweep(const Sweep& sweep) {
+  const Coverage coverage = CoverageOfSweep(sweep);
+  TestReport report{
+      .suite = "quorate chaos sweep",
+      .subject = sweep.subject,
+      .title = "at each injection point",
+      .outcome = OutcomeOfSweep(sweep),
+      .result_line = Summary(sweep),
+      .duration = sweep.took,
+      .checked = coverage.checked,
+      .not_checked = coverage.not_checked,
+      .output = coverage.Lines(),
+      .figures =
+          "<h2>In order of execution</h2><p class=\"dim\">Green: no finding. Red: a finding; the "
+          "square links to its details. Grey: not reached, not judged, skipped, accepted or left "
+          "out.</p>" +
+          Grid(sweep),
+      .style = kSquares};
+  if (report.outcome == TestOutcome::kInconclusive) report.undecided = {DoubtOfSweep(sweep)};
   if (const std::string unproven = Unproven(sweep); !unproven.empty())
-    page += "<p>Unproven: " + Escaped(unproven) + "</p>";
-  page +=
-      "<h2>In order of execution</h2><p class=\"dim\">Green: no finding. Red: a finding; the "
-      "square links to its details. Grey: not reached, not judged, skipped, accepted or left "
-      "out.</p>" +
-      Grid(sweep);
-  std::string cards;
-  for (size_t i = 0; i < tally.tries().size(); ++i) {
-    if (HasStory(tally.tries()[i])) cards += Card(sweep, i);
+    report.cards.push_back({"Unproven", unproven});
+  for (size_t i = 0; i < sweep.tally.tries().size(); ++i) {
+    report.cases.push_back(CaseOfTry(sweep, sweep.tally.tries()[i]));
+    if (HasStory(sweep.tally.tries()[i])) report.cards.push_back(CardOfTry(sweep, i));
   }
-  if (!cards.empty()) page += "<h2>What happened</h2>" + cards;
-  return page + "</body></html>\n";
-}
-
-std::string SweepJunit(const Sweep& sweep) {
-  const Tally& tally = sweep.tally;
-  std::string xml = absl::StrFormat(
-      "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuite name=\"quorate chaos sweep\" "
-      "tests=\"%d\" failures=\"%d\" errors=\"%d\" skipped=\"%d\">\n",
-      tally.tries().size(), tally.Count(Outcome::kFailed), tally.Count(Outcome::kNotJudged),
-      tally.Count(Outcome::kLeftOut) + tally.Count(Outcome::kNotReached) +
-          tally.Count(Outcome::kSkipped) + tally.Count(Outcome::kAccepted));
-  for (const Try& one : tally.tries()) {
-    absl::StrAppendFormat(&xml, "  <testcase classname=\"%s\" name=\"%s\">%s</testcase>\n",
-                          Escaped(sweep.subject), Escaped(one.aim.ToString()),
-                          JunitBody(sweep, one));
-  }
-  return xml + JunitOutput(sweep.coverage) + "</testsuite>\n";
+  return report;
 }
 
 }  // namespace quorate::chaos

@@ -1,7 +1,7 @@
 // chaos/sweep/sweep_report.h
 //
-// What a sweep came to: for the terminal, for programs (schema quorate.chaos.sweep/1), as a page
-// with a square for each try, and as JUnit's XML with a test for each.
+// What a sweep came to: for the terminal, for programs (schema quorate.chaos.sweep/1), and as a
+// report with a square and a case for each try.
 //
 // Pure.
 #pragma once
@@ -12,7 +12,7 @@
 
 #include "base/clock.h"
 #include "chaos/results/coverage.h"
-#include "chaos/results/result_line.h"
+#include "chaos/results/test_report.h"
 #include "chaos/sweep/tally.h"
 
 namespace quorate::chaos {
@@ -29,14 +29,13 @@ struct Sweep {
   // Faults that have no tries although the options ask for them, each with its remedy.
   std::vector<std::string> gaps = {};
   bool was_interrupted = false;
+  bool needs_results = true;  // to pass an application that consumes
 };
 
 TestOutcome OutcomeOfSweep(const Sweep& sweep);
 // What the sweep has not proven, and the option that would; empty if it has compared results with
 // inputs, and all its tries have run.
 std::string Unproven(const Sweep& sweep);
-// "survives 183 of 183 failures". It does not say "survives" while anything is unproven.
-std::string Boast(const Sweep& sweep);
 // One line for a try that has just failed.
 std::string FirstNews(const Try& one);
 // "1 min 48 s"
@@ -45,8 +44,6 @@ std::string TimeText(Micros time);
 // Printable lines, the result last. Tries with the same finding are told once.
 std::vector<std::string> SweepLines(const Sweep& sweep);
 std::string SweepJson(const Sweep& sweep);
-// One page without outside resources.
-std::string SweepPage(const Sweep& sweep);
-std::string SweepJunit(const Sweep& sweep);
+TestReport ReportOfSweep(const Sweep& sweep);
 
 }  // namespace quorate::chaos

@@ -116,30 +116,33 @@ TEST_F(OutcomesTest, WhatDidNotComeOrWasNotTriedHasNotSurvived) {
   TryResult busy;
   busy.not_judged = "too busy";
   for (const TryResult& result : {TryResult(), TryResult(), busy, busy}) Ends(result);
-  EXPECT_EQ(Boast(sweep), "has no finding in 0 of 2 failures; 1 more not tried");
-  EXPECT_TRUE(Has(Text(),
-                  "INCONCLUSIVE: 1 injection point, 2 faults tried in 1 min 48 s: 0 survived, 1 "
-                  "not reached, 1 not judged; 1 left out"));
+  EXPECT_TRUE(
+      Has(Text(),
+          "INCONCLUSIVE: 1 injection point, 2 faults tried in 1 min 48 s: 0 without a finding, 1 "
+          "not reached, 1 not judged; 1 left out"));
   EXPECT_TRUE(Has(Text(), "left out: commit orders:17, refuse"));
-  EXPECT_FALSE(Has(Text(), "README"));
-  EXPECT_TRUE(Has(SweepJunit(sweep), "tests=\"3\" failures=\"0\" errors=\"1\" skipped=\"2\""));
+  EXPECT_TRUE(
+      Has(JunitOf(ReportOfSweep(sweep)), "tests=\"6\" failures=\"0\" errors=\"2\" skipped=\"4\""));
 }
 
-TEST_F(OutcomesTest, WhoSurvivesAllMaySaySo) {
+TEST_F(OutcomesTest, APassNamesItsLimitsAndAConsumerNeedsResultsForIt) {
   for (const TryResult& result : {TryResult(), Survived(), Survived(), Survived()}) Ends(result);
-  EXPECT_TRUE(Has(Text(), "For a README: survives 3 of 3 failures\nPASSED: 1 injection point"));
+  EXPECT_TRUE(Has(Text(), "PASSED: 1 injection point"));
+  EXPECT_TRUE(Has(Text(), "3 without a finding; longest delay 0 s, longest outage 0 s"));
+  sweep.coverage = {.checked = {}, .not_checked = {}, .covers_results = false, .consumes = true};
+  EXPECT_EQ(OutcomeOfSweep(sweep), TestOutcome::kInconclusive);
+  sweep.needs_results = false;
+  EXPECT_EQ(OutcomeOfSweep(sweep), TestOutcome::kPassed);
   sweep.was_interrupted = true;
   EXPECT_TRUE(SweepLines(sweep).back().starts_with("INCONCLUSIVE: "));
-  sweep.is_whole = false;
-  EXPECT_FALSE(Has(Text(), "README"));
 }
 
 TEST_F(OutcomesTest, ARedSquareLeadsToItsStoryWhichStaysText) {
   for (const TryResult& result : {Survived(), Failed(), Failed()}) Ends(result);
-  const std::string page = SweepPage(sweep);
+  const std::string page = HtmlOf(ReportOfSweep(sweep));
   EXPECT_TRUE(Has(page, "<a href=\"#try-1\" class=\"sq failed\"") && Has(page, "id=\"try-1\""));
   EXPECT_TRUE(Has(page, "sq survived") && Has(page, "sq left-out"));
-  for (const std::string& text : {page, SweepJunit(sweep)}) {
+  for (const std::string& text : {page, JunitOf(ReportOfSweep(sweep))}) {
     EXPECT_TRUE(Has(text, "&lt;script&gt;"));
     EXPECT_FALSE(Has(text, "<script>") || Has(text, "<x>") || Has(text, "<b>billing"));
   }
@@ -156,7 +159,8 @@ TEST(TallyTest, AnAcceptedFindingIsNeitherFailedNorSurvived) {
 TEST_F(OutcomesTest, NoReportClaimsSurvivalWithoutCheckedResults) {
   for (int i = 0; i < 3; ++i) Ends(Survived());
   sweep.coverage = {{}, {"results (needs --results)"}, false};
-  for (const std::string& text : {Text(), SweepPage(sweep), SweepJson(sweep), SweepJunit(sweep)}) {
+  for (const std::string& text :
+       {Text(), HtmlOf(ReportOfSweep(sweep)), SweepJson(sweep), JunitOf(ReportOfSweep(sweep))}) {
     EXPECT_TRUE(Has(text, "needs --results"));
     EXPECT_FALSE(Has(text, "survives") || Has(text, "3 survived")) << text;
   }

@@ -80,6 +80,7 @@ std::optional<Rule> RuleFor(const Aim& aim, const Director::Asked& asked,
       rule.effect.error = kafka::KafkaError::kRebalanceInProgress;
       return rule;
     case kDelayKill:
+    case kLongDelay:
       rule.effect = {.kind = Effect::Kind::kSilence};
       break;
     case kSlowPartition:

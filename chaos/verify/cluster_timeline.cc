@@ -15,8 +15,10 @@ void ClusterTimeline::Record(ClusterEvent event) {
 }
 
 void ClusterTimeline::SetListed(int32_t id, bool is_listed, MonoTime now) {
-  if (std::exchange(brokers_.at(id).is_listed, is_listed) != is_listed)
-    Record({is_listed ? EventKind::kListed : EventKind::kUnlisted, now, id});
+  if (std::exchange(brokers_.at(id).is_listed, is_listed) == is_listed) return;
+  Record({is_listed ? EventKind::kListed : EventKind::kUnlisted, now, id});
+  // Other brokers may reach it earlier than this test does.
+  if (is_listed) brokers_.at(id).down_from = MonoTime::Max();
 }
 
 void ClusterTimeline::OnMetadata(int32_t source, const kafka::MetadataResponse& response,
@@ -40,6 +42,7 @@ void ClusterTimeline::OnMetadata(int32_t source, const kafka::MetadataResponse& 
   TakeBrokers(before, said, now);
   if (source != kNoBroker && std::exchange(brokers_.at(source).failure, std::nullopt)) {
     Record({EventKind::kReachable, now, source});
+    brokers_.at(source).down_from = MonoTime::Max();
     // The broker that reported its absence may be the next one to leave.
     if (said.brokers.contains(source)) SetListed(source, true, now);
   }
@@ -78,7 +81,7 @@ void ClusterTimeline::TakePartition(const PartitionName& name, const Partition& 
   const bool is_reassignment = said.replicas != known.replicas;
   const auto start = std::ranges::find(starts_, name, &PartitionStart::name);
   if (start != starts_.end() && said.leader_epoch > known.leader_epoch && !is_reassignment)
-    start->had_election = true;
+    start->election = start->election.value_or(now);
   if (said.leader != known.leader)
     Record({EventKind::kLeaderMoved, now, said.leader, name, said.leader_epoch, known.leader});
   for (const int32_t id : known.isr) {
@@ -102,7 +105,12 @@ void ClusterTimeline::OnFailure(int32_t broker, EventKind kind, MonoTime since) 
   // A broker that starts may accept connections long before it responds.
   if (failure == kind || failure == EventKind::kUnreachable) return;
   failure = kind;
-  if (views_.contains(broker)) Record({kind, since, broker});  // Otherwise it has not arrived yet.
+  if (!views_.contains(broker)) return;  // It has not arrived yet.
+  Record({kind, since, broker});
+  // Longer than Kafka's session timeout, so no garbage collection that the cluster would tolerate.
+  constexpr Micros kSilentTooLong = Millis(10'000);
+  MonoTime& down_from = brokers_.at(broker).down_from;
+  down_from = std::min(down_from, kind == EventKind::kSilent ? since + kSilentTooLong : since);
 }
 
 void ClusterTimeline::Begin() {

@@ -35,6 +35,8 @@ class ClusterTimeline {
     Endpoint address;
     bool is_listed = true;
     std::optional<ClusterEvent::Kind> failure = std::nullopt;  // kUnreachable or kSilent
+    // From when on that failure shows that it is down, even if the metadata does not.
+    MonoTime down_from = MonoTime::Max();
   };
   // What is known of one partition.
   struct Partition {
@@ -56,8 +58,7 @@ class ClusterTimeline {
   void Begin();
 
   const std::map<int32_t, Broker>& brokers() const { return brokers_; }
-  // Null if no response has had it.
-  const Partition* Find(const PartitionName& name) const;
+  const std::map<PartitionName, Partition>& partitions() const { return partitions_; }
   const TopicDeletions& deletions() const { return deletions_; }
   // In the order in which they were noticed.
   const std::vector<ClusterEvent>& events() const { return events_; }
@@ -71,6 +72,8 @@ class ClusterTimeline {
     std::map<PartitionName, Partition> partitions;
   };
 
+  // Null if no response has had it.
+  const Partition* Find(const PartitionName& name) const;
   void Record(ClusterEvent event);
   void SetListed(int32_t id, bool is_listed, MonoTime now);
   void TakeBrokers(const View& before, const View& after, MonoTime now);

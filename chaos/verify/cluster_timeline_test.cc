@@ -51,7 +51,7 @@ TEST_F(ClusterTimelineTest, ABrokerThatIsCutOffDoesNotUndoWhatTheOthersSay) {
 TEST_F(ClusterTimelineTest, AnIsrChangesWithinALeaderEpoch) {
   Respond(1, {1, 2}, 1, 0);
   Respond(2, {1, 2, 3}, 1, 0);
-  EXPECT_THAT(timeline_.Find({"t", 0})->isr, ElementsAre(1, 2));
+  EXPECT_THAT(timeline_.partitions().at({"t", 0}).isr, ElementsAre(1, 2));
 }
 
 TEST_F(ClusterTimelineTest, ABrokerIsFollowedToItsNewAddress) {

@@ -24,10 +24,15 @@ constexpr size_t kMaxStalls = 10'000;
 
 }  // namespace
 
-ClusterWatcher::ClusterWatcher(const ProbeGround& ground, std::vector<Endpoint> bootstrap,
+ClusterWatcher::ClusterWatcher(EventLoop& loop, Network& network, std::string name,
+                               std::vector<Endpoint> bootstrap,
                                const std::vector<std::string>& topics,
                                std::vector<PartitionName> recorded)
-    : ground_(ground), bootstrap_(std::move(bootstrap)), timeline_(std::move(recorded)) {
+    : loop_(loop),
+      network_(network),
+      name_(std::move(name)),
+      bootstrap_(std::move(bootstrap)),
+      timeline_(std::move(recorded)) {
   QCHECK(!bootstrap_.empty());
   request_.allow_auto_topic_creation = false;
   request_.topics.emplace();
@@ -35,14 +40,14 @@ ClusterWatcher::ClusterWatcher(const ProbeGround& ground, std::vector<Endpoint> 
 }
 
 void ClusterWatcher::Start() {
-  sources_.emplace(kNoBroker, Source{ProbeLink(ground_)});
+  sources_.emplace(kNoBroker, Source());
   Ask(kNoBroker);
-  last_check_ = ground_.loop.Now();
-  CheckForStall(ground_.loop.clock().WallNow());
+  last_check_ = loop_.Now();
+  CheckForStall(loop_.clock().WallNow());
 }
 
 void ClusterWatcher::Begin() {
-  time_ = {ground_.loop.Now(), ground_.loop.clock().WallNow()};
+  time_ = {loop_.Now(), loop_.clock().WallNow()};
   timeline_.Begin();
   stalls_.clear();
   disconnects_.clear();
@@ -54,27 +59,29 @@ void ClusterWatcher::Ask(int32_t id) {
   const Endpoint address = id == kNoBroker ? bootstrap_[turn_++ % bootstrap_.size()]
                                            : timeline_.brokers().at(id).address;
   // A broker can restart between two requests.
-  if (sources_.at(id).failure.empty() && sources_.at(id).link.is_broken() &&
+  if (sources_.at(id).failure.empty() && client_.IsBroken(address) &&
       disconnects_.size() < ClusterTimeline::kMaxEvents) {
-    disconnects_.emplace(id, ground_.loop.Now());
+    disconnects_.emplace(id, loop_.Now());
   }
-  const auto done = [this, id, asked = ground_.loop.Now()](
-                        const absl::StatusOr<kafka::MetadataResponse>& response) {
+  const auto done = [this, id,
+                     asked = loop_.Now()](const absl::StatusOr<kafka::MetadataResponse>& response) {
     OnResponse(id, asked, response);
   };
-  sources_.at(id).link.Call(address, kWatchMetadataVersion, request_, done, kSilentAfter);
+  sim::KafkaPeer& peer = *client_.PeerAt(address);
+  sources_.at(id).is_fresh = peer.is_negotiating();
+  peer.Call(kWatchMetadataVersion, request_, kSilentAfter, done);
 }
 
 void ClusterWatcher::OnResponse(int32_t id, MonoTime asked,
                                 const absl::StatusOr<kafka::MetadataResponse>& response) {
   Source& source = sources_.at(id);
   const bool is_silent = absl::IsDeadlineExceeded(response.status());
-  const MonoTime now = ground_.loop.Now();
+  const MonoTime now = loop_.Now();
   // Brokers also close the connections of expired SASL sessions.
-  if (!response.ok() && !is_silent && !source.link.is_fresh()) return Ask(id);
+  if (!response.ok() && !is_silent && !source.is_fresh) return Ask(id);
   source.failure = std::string(response.status().message());
-  const bool was_slow = response.ok() && !source.link.is_fresh() &&
-                        (now - asked - kSlowResponse) / 2 > source.fastest;
+  const bool was_slow =
+      response.ok() && !source.is_fresh && (now - asked - kSlowResponse) / 2 > source.fastest;
   // A broker that rejects the credentials, or has a wrong certificate, is there.
   const bool is_unreachable = absl::IsUnavailable(response.status()) &&
                               !HasReason(response.status(), ErrorReason::kCertificate);
@@ -88,26 +95,27 @@ void ClusterWatcher::OnResponse(int32_t id, MonoTime asked,
     timeline_.OnMetadata(id, *response, now);
     known_as_of_ = std::max(known_as_of_, asked);
   }
+  Publish();
   AskLater(id);
   for (const int32_t broker : std::views::keys(timeline_.brokers())) {
-    if (sources_.try_emplace(broker, Source{ProbeLink(ground_)}).second) Ask(broker);
+    if (sources_.try_emplace(broker, Source()).second) Ask(broker);
   }
 }
 
 void ClusterWatcher::AskLater(int32_t id) {
   const Micros pause = kPollPausePerBroker * std::ssize(timeline_.brokers());
-  ground_.loop.RunAfter(std::max(pause, kLeastPollPause), [this, id] { Ask(id); });
+  loop_.RunAfter(std::max(pause, kLeastPollPause), [this, id] { Ask(id); });
 }
 
 // After our own stall, any timer or response may come before the check for it.
 bool ClusterWatcher::HasStalledSince(MonoTime since) const {
   return (!stalls_.empty() && stalls_.back().end > since) ||
-         ground_.loop.Now() - last_check_ >= kLeastStall;
+         loop_.Now() - last_check_ >= kLeastStall;
 }
 
 void ClusterWatcher::CheckForStall(WallMillis last_wall_ms) {
-  const MonoTime now = ground_.loop.Now();
-  const WallMillis wall_ms = ground_.loop.clock().WallNow();
+  const MonoTime now = loop_.Now();
+  const WallMillis wall_ms = loop_.clock().WallNow();
   // The monotonic clock stands still while a laptop is suspended.
   const Micros late =
       std::max<Micros>(now - std::exchange(last_check_, now), Millis(wall_ms - last_wall_ms)) -
@@ -118,25 +126,33 @@ void ClusterWatcher::CheckForStall(WallMillis last_wall_ms) {
       stalls_.erase(std::ranges::min_element(stalls_, {}, &Span::length));
     stalls_.push_back(stall);
   }
-  ground_.loop.RunAfter(kStallCheckPause, [this, wall_ms] { CheckForStall(wall_ms); });
+  loop_.RunAfter(kStallCheckPause, [this, wall_ms] { CheckForStall(wall_ms); });
 }
 
-std::optional<ClusterWatcher::Leader> ClusterWatcher::LeaderOf(
-    const PartitionName& partition) const {
-  const ClusterTimeline::Partition* const known = timeline_.Find(partition);
-  if (known == nullptr) return std::nullopt;
-  const auto broker = timeline_.brokers().find(known->leader);
-  if (broker == timeline_.brokers().end()) return std::nullopt;
-  return Leader{broker->first, broker->second.address};
+sim::SimClient ClusterWatcher::NewClient(sim::Pace pace) {
+  const sim::ClientGround ground{.loop = loop_,
+                                 .network = network_,
+                                 .random = random_,
+                                 .versions = sim::KafkaPeer::Versions::kNegotiated,
+                                 .has_transactions_v2 = false,
+                                 .pace = pace,
+                                 .watched = &known_};
+  return {ground, name_, bootstrap_, {}};
 }
 
-Endpoint ClusterWatcher::AnyBroker() {
-  std::vector<Endpoint> responding;
+void ClusterWatcher::Publish() {
+  known_.responding.clear();
   for (const auto& [id, broker] : timeline_.brokers()) {
-    if (broker.is_listed && !broker.failure.has_value()) responding.push_back(broker.address);
+    known_.brokers[id] = broker.address;
+    if (broker.is_listed && !broker.failure.has_value())
+      known_.responding.push_back(broker.address);
   }
-  const std::vector<Endpoint>& choice = responding.empty() ? bootstrap_ : responding;
-  return choice[turn_++ % choice.size()];
+  for (const auto& [name, partition] : timeline_.partitions()) {
+    known_.leaders[name] = {
+        known_.brokers.contains(partition.leader) ? partition.leader : kNoBroker,
+        partition.leader_epoch};
+    known_.topic_ids.try_emplace(name.topic);  // The clients' versions name topics.
+  }
 }
 
 std::string ClusterWatcher::NotResponding() const {
@@ -152,7 +168,7 @@ std::string ClusterWatcher::NotResponding() const {
 
 void ClusterWatcher::Describe(Observation* observation) const {
   observation->time = time_;
-  observation->end = ground_.loop.Now();
+  observation->end = loop_.Now();
   observation->stalls = stalls_;
   observation->disconnects = disconnects_;
   timeline_.Describe(observation);

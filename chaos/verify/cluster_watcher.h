@@ -2,7 +2,7 @@
 //
 // ClusterWatcher keeps a ClusterTimeline up to date. It asks each broker for metadata over a
 // connection of its own, about 30 times a second in total, and the bootstrap servers while no
-// broker responds. It also notices when its own process stalls.
+// broker responds. It also notices when its own process stalls. The test's clients use its view.
 //
 // Thread-compatible: owned by one loop, which stops before it is destroyed.
 #pragma once
@@ -10,36 +10,30 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
-#include <optional>
 #include <string>
 #include <vector>
 
+#include "base/event_loop.h"
 #include "chaos/verify/cluster_timeline.h"
-#include "chaos/verify/probe_link.h"
+#include "checking/sim_client.h"
 
 namespace quorate::verify {
 
 // See the top of this file.
 class ClusterWatcher {
  public:
-  // A partition's leader.
-  struct Leader {
-    int32_t id = kNoBroker;
-    Endpoint address;
-    bool operator==(const Leader&) const = default;
-  };
-
-  // It follows `topics`, and records the changes of `recorded`. `ground` outlives it.
-  ClusterWatcher(const ProbeGround& ground, std::vector<Endpoint> bootstrap,
-                 const std::vector<std::string>& topics, std::vector<PartitionName> recorded);
+  // It follows `topics`, and records the changes of `recorded`. `name` is the client ID. The
+  // references outlive it.
+  ClusterWatcher(EventLoop& loop, Network& network, std::string name,
+                 std::vector<Endpoint> bootstrap, const std::vector<std::string>& topics,
+                 std::vector<PartitionName> recorded);
 
   void Start();
   // The test begins now; earlier events and stalls are forgotten.
   void Begin();
 
-  std::optional<Leader> LeaderOf(const PartitionName& partition) const;
-  // Another one at each call, if several respond.
-  Endpoint AnyBroker();
+  // It must not outlive the watcher.
+  sim::SimClient NewClient(sim::Pace pace = sim::Pace::kSteady);
   const ClusterTimeline& timeline() const { return timeline_; }
   const TimeBase& time() const { return time_; }
   // When the latest request that has a response was sent.
@@ -53,7 +47,7 @@ class ClusterWatcher {
  private:
   // The connection to one broker, or with kNoBroker to the bootstrap servers.
   struct Source {
-    ProbeLink link;
+    bool is_fresh = true;  // Its last request was the first one of a connection.
     std::string failure = "no response yet";
     Micros fastest = Micros::max();  // of its responses
   };
@@ -62,11 +56,17 @@ class ClusterWatcher {
   void OnResponse(int32_t id, MonoTime asked,
                   const absl::StatusOr<kafka::MetadataResponse>& response);
   void AskLater(int32_t id);
+  void Publish();
   bool HasStalledSince(MonoTime since) const;
   void CheckForStall(WallMillis last_wall_ms);
 
-  const ProbeGround& ground_;
+  EventLoop& loop_;
+  Network& network_;
+  const std::string name_;
   const std::vector<Endpoint> bootstrap_;
+  SeededRandom random_{1};
+  sim::KnownCluster known_;
+  sim::SimClient client_ = NewClient(sim::Pace::kProvoking);  // for its own timeouts
   kafka::MetadataRequest request_;
   ClusterTimeline timeline_;
   std::map<int32_t, Source> sources_;

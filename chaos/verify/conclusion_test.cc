@@ -84,20 +84,44 @@ TEST_F(ConclusionTest, AFollowerHoldsWritesBackUntilItLeavesTheIsr) {
   EXPECT_EQ(CauseOf(1000, 9000),
             "a follower, broker 103, stopped responding at 00:00:01.000; it left the ISR at "
             "00:00:10.000");
-  EXPECT_EQ(ConcludeMaintenance(seen_, std::nullopt).outcome, TestOutcome::kInconclusive)
+  EXPECT_EQ(ConcludeMaintenance(seen_).outcome, TestOutcome::kInconclusive)
       << "silence alone is no departure";
 }
 
 TEST_F(ConclusionTest, ADepartureCountsOnlyIfTheMetadataConfirmsIt) {
   Happen(1000, kUnreachable, 101);
   Happen(4000, kReachable, 101);
-  EXPECT_EQ(ConcludeMaintenance(seen_, std::nullopt).outcome, TestOutcome::kInconclusive);
+  EXPECT_EQ(ConcludeMaintenance(seen_).outcome, TestOutcome::kInconclusive);
   Happen(5000, kLeftIsr, 103);
   seen_.events.back().is_reassignment = true;
   Happen(6000, kUnreachable, 103);
-  EXPECT_EQ(ConcludeMaintenance(seen_, std::nullopt).outcome, TestOutcome::kInconclusive);
-  seen_.partitions[0].had_election = true;
-  EXPECT_EQ(ConcludeMaintenance(seen_, std::nullopt).outcome, TestOutcome::kPassed);
+  EXPECT_EQ(ConcludeMaintenance(seen_).outcome, TestOutcome::kInconclusive);
+  Happen(7000, kReachable, 103);
+  seen_.partitions[0].election = At(2000);
+  EXPECT_EQ(ConcludeMaintenance(seen_).outcome, TestOutcome::kPassed);
+}
+
+TEST_F(ConclusionTest, AMoveOfLeadersOrARemovalPassesOnlyIfItWasAnnounced) {
+  Happen(1000, kLeaderMoved, 102, 101);
+  EXPECT_EQ(ConcludeMaintenance(seen_).outcome, TestOutcome::kInconclusive);
+  EXPECT_EQ(ConcludeMaintenance(seen_, {.moves_only_leaders = true}).outcome, TestOutcome::kPassed);
+  Happen(2000, kUnlisted, 101);
+  EXPECT_EQ(ConcludeMaintenance(seen_).outcome, TestOutcome::kInconclusive);
+  EXPECT_EQ(ConcludeMaintenance(seen_, {.removed_brokers = {101}}).outcome, TestOutcome::kPassed);
+  EXPECT_EQ(ConcludeMaintenance(seen_, {.removed_brokers = {101, 102}}).outcome,
+            TestOutcome::kInconclusive);
+  Happen(3000, kListed, 101);
+  EXPECT_EQ(ConcludeMaintenance(seen_).outcome, TestOutcome::kPassed);
+  seen_.lagging[101] = 7;
+  EXPECT_EQ(ConcludeMaintenance(seen_).outcome, TestOutcome::kInconclusive);
+}
+
+TEST_F(ConclusionTest, TheDefaultLimitCoversCommitsAndTransactions) {
+  CrashTheLeader();
+  seen_.commit_stall = {At(1000), At(32'000)};
+  EXPECT_EQ(ConcludeMaintenance(seen_).outcome, TestOutcome::kPassed);
+  seen_.transaction_stall = {At(1000), At(37'000)};
+  EXPECT_EQ(ConcludeMaintenance(seen_).outcome, TestOutcome::kFailed);
 }
 
 TEST_F(ConclusionTest, ADepartureInTheMiddleOfAGapHasNotCausedIt) {
@@ -132,7 +156,7 @@ TEST_F(ConclusionTest, AQuotaIsNoViolationAndNoPass) {
   CrashTheLeader();
   AddGap(30'000, 6000);
   seen_.gaps.back().is_throttled = true;
-  const Conclusion conclusion = ConcludeMaintenance(seen_, Millis(5000));
+  const Conclusion conclusion = ConcludeMaintenance(seen_, {Millis(5000)});
   EXPECT_EQ(conclusion.outcome, TestOutcome::kInconclusive);
   EXPECT_THAT(conclusion.gaps.at(0).cause.text, HasSubstr("quota"));
 }
@@ -141,9 +165,9 @@ TEST_F(ConclusionTest, TheTestsOwnStallIsNoViolationAndNoPass) {
   CrashTheLeader();
   seen_.stalls = {{At(30'000), At(36'000)}};
   EXPECT_EQ(CauseOf(30'000, 6100), "this test did not get to run");
-  EXPECT_EQ(ConcludeMaintenance(seen_, Millis(5000)).outcome, TestOutcome::kInconclusive);
+  EXPECT_EQ(ConcludeMaintenance(seen_, {Millis(5000)}).outcome, TestOutcome::kInconclusive);
   AddGap(950, 9100);
-  EXPECT_EQ(ConcludeMaintenance(seen_, Millis(5000)).outcome, TestOutcome::kFailed);
+  EXPECT_EQ(ConcludeMaintenance(seen_, {Millis(5000)}).outcome, TestOutcome::kFailed);
 }
 
 TEST_F(ConclusionTest, TheRecordedPlanHasTheRealDurationsAndParses) {
@@ -163,11 +187,11 @@ TEST_F(ConclusionTest, ReportsKeepTextAsTextAndPassOnlyWhatWasChecked) {
   CrashTheLeader();
   AddGap(950, 9100, {"<b>"});
   seen_.checked = {Violation::Kind::kLost};
-  const Conclusion conclusion = ConcludeMaintenance(seen_, std::nullopt);
-  const std::string junit = ConclusionJunit(conclusion, "<i>");
+  const Conclusion conclusion = ConcludeMaintenance(seen_);
+  const std::string junit = JunitOf(ReportOfConclusion(conclusion, "<i>"));
   EXPECT_THAT(junit, HasSubstr("no record is lost"));
   EXPECT_THAT(junit, Not(HasSubstr("transaction is broken")));
-  for (const std::string& page : {junit, ConclusionHtml(conclusion, "<script>")}) {
+  for (const std::string& page : {junit, HtmlOf(ReportOfConclusion(conclusion, "<script>"))}) {
     EXPECT_THAT(page, HasSubstr("&lt;b&gt;"));
     EXPECT_THAT(page, Not(HasSubstr("<script>")));
   }

@@ -14,10 +14,12 @@
 #include <vector>
 
 #include "base/clock.h"
-#include "checking/record_name.h"
+#include "checking/gap_log.h"
 
 namespace quorate::verify {
 
+using sim::ClientTrouble;
+using sim::PartitionGap;
 using sim::PartitionName;
 
 inline constexpr int32_t kNoBroker = -1;
@@ -68,22 +70,8 @@ struct PartitionStart {
   PartitionName name;
   int32_t leader = kNoBroker;
   std::vector<int32_t> replicas = {};
-  bool had_election = false;  // during the test: a new leader epoch without a reassignment
-};
-
-// A time in which one partition made no progress.
-struct PartitionGap {
-  enum class Kind { kWrites, kReads };
-  Kind kind = Kind::kWrites;
-  PartitionName partition;
-  MonoTime begin;
-  Micros length{0};
-  bool is_open = false;               // it had not ended when the test did
-  std::set<std::string> errors = {};  // what the requests got meanwhile
-  bool is_throttled = false;
-  bool began_rejected = false;  // Its first error was none that a failover causes.
-
-  MonoTime end() const { return begin + length; }
+  // When it first got a new leader epoch without a reassignment, during the test.
+  std::optional<MonoTime> election = std::nullopt;
 };
 
 // Something that the test itself did, or that happened to it.
@@ -95,6 +83,17 @@ struct Span {
   Micros length() const { return end - begin; }
 };
 
+// A time in which partitions of one topic were unavailable, for the same cause.
+struct Outage {
+  bool is_offline = false;  // Otherwise they were below min.insync.replicas.
+  std::string topic;
+  std::vector<int32_t> partitions;
+  std::string cause;
+  MonoTime begin;
+  MonoTime end;
+  bool is_open = false;  // It had not ended when the test did.
+};
+
 // A broken guarantee.
 struct Violation {
   enum class Kind {
@@ -104,18 +103,23 @@ struct Violation {
     kOffsetWentBack,
     kBrokenTransaction,
     kLongGap,
+    kOffline,
+    kUnderMinIsr,
+    kUnderReplicated,
+    kRecordsRemoved,
+    kGroupRewound,
     kOther,
   };
   Kind kind;
   std::string text;
-  int64_t count = 1;  // of records, offsets, transactions or gaps
+  int64_t count = 1;  // of records, offsets, transactions, gaps or partitions
   // Where another client can check it; -1 and empty strings do not apply.
   PartitionName partition = {};
   int64_t first_number = -1;  // of `count` consecutive records, or of a transaction
   int64_t offset = -1;
   std::string group = {};
 };
-inline constexpr size_t kViolationKinds = 7;
+inline constexpr size_t kViolationKinds = 12;
 
 // The violations of a test. It counts all, and keeps the first kKept of each kind.
 class Violations {
@@ -158,6 +162,11 @@ struct Observation {
   // The longest time without an offset commit in one group, and without the end of a transaction.
   Span commit_stall;
   Span transaction_stall;
+  // Of the cluster's other topics.
+  int64_t watched_partitions = 0;
+  Micros sample_period{0};             // 0: they were not watched
+  std::vector<Outage> outages;         // by their beginning
+  std::map<int32_t, int64_t> lagging;  // see OutageLog
   Figures figures;
   std::set<Violation::Kind> checked;  // the kinds that it looked for
   Violations violations;

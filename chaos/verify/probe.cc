@@ -22,124 +22,136 @@ std::vector<std::string> TopicsOf(const ProbeOptions& options) {
   return {topics.begin(), topics.end()};
 }
 
+// The test's own topics have gaps instead of outages.
+std::vector<std::string> ExcludedOf(const ProbeOptions& options) {
+  std::vector<std::string> excluded = TopicsOf(options);
+  excluded.insert(excluded.end(), options.excluded.begin(), options.excluded.end());
+  return excluded;
+}
+
+Span LongestIn(const sim::GapLog& stalls, MonoTime now) {
+  const PartitionGap longest = stalls.Longest(now);
+  return {longest.begin, longest.end()};
+}
+
 Probe::Pending Waiting(const std::string& what, const ClientTrouble& trouble) {
-  return {trouble.text().empty() ? what : what + ": " + trouble.text()};
+  return {trouble.text.empty() ? what : what + ": " + trouble.text};
 }
 
 // At the start, a refusal is final. Later, a broker that starts may not have the ACLs yet.
 Probe::Pending PendingOf(const std::string& what, const ClientTrouble& trouble) {
-  return {Waiting(what, trouble).text, trouble.is_refusal()};
+  return {Waiting(what, trouble).text, trouble.is_refusal};
 }
 
 }  // namespace
 
 Probe::Probe(EventLoop& loop, Network& network, ProbeOptions options)
     : options_(std::move(options)),
-      ground_{loop, network, options_.name},
-      cluster_(ground_, options_.bootstrap, TopicsOf(options_), options_.partitions),
-      transactions_(options_.transaction_partitions),
-      transaction_writer_(ground_, cluster_, options_.name, options_.transaction_partitions,
-                          transactions_) {
+      loop_(loop),
+      cluster_(loop, network, options_.name, options_.bootstrap, TopicsOf(options_),
+               options_.partitions),
+      outages_(cluster_, options_.partitions.front().topic,
+               OutageLog(ExcludedOf(options_), options_.is_kafka)),
+      transactions_(cluster_, options_.transaction_partitions, transaction_stalls_) {
   for (const PartitionName& name : options_.partitions) {
-    const ProbedPartition& partition = partitions_.emplace_back(
-        ground_, cluster_, RecordWriter::Options{name, options_.acks, options_.rate}, gaps_);
-    if (committers_.size() == kMaxProbeGroups) continue;
-    committers_.emplace_back(ground_, cluster_, absl::StrFormat("%s-%d", options_.name, name.index),
-                             name, [&partition] { return partition.reader().position(); });
+    partitions_.emplace_back(cluster_, name, options_.acks, options_.rate, gaps_);
+    if (groups_.size() < kMaxProbeGroups)
+      groups_.emplace_back(cluster_, partitions_.back(), commit_stalls_);
   }
 }
 
 void Probe::Start() {
   cluster_.Start();
+  outages_.Start();
   for (ProbedPartition& partition : partitions_) partition.Start();
-  for (OffsetCommitter& committer : committers_) committer.Start();
-  transaction_writer_.Start();
+  for (ProbedGroup& group : groups_) group.Start();
+  transactions_.producer().Start();
 }
 
 Probe::Pending Probe::PendingStart() const {
   if (std::string silent = cluster_.NotResponding(); !silent.empty()) return {std::move(silent)};
   for (const ProbedPartition& one : partitions_) {
-    if (one.writer().acknowledged() == 0)
-      return PendingOf("nothing is written to " + one.name().ToString(), one.writer().trouble());
-    if (one.reader().records() == 0)
-      return PendingOf("nothing is read from " + one.name().ToString(), one.reader().trouble());
+    if (one.acknowledged() == 0)
+      return PendingOf("nothing is written to " + one.name().ToString(), one.write_trouble());
+    if (one.read() == 0)
+      return PendingOf("nothing is read from " + one.name().ToString(), one.read_trouble());
   }
-  for (const OffsetCommitter& one : committers_) {
-    if (one.commits() == 0 && !one.trouble().is_refusal())
+  if (outages_.sampled_at() == MonoTime())
+    return Waiting("no broker has sent the metadata of all topics", outages_.trouble());
+  for (const ProbedGroup& one : groups_) {
+    if (one.commits() == 0 && !one.trouble().is_refusal)
       return {"no offset is committed", false, true};
   }
-  if (transactions_.committed() == 0 && !transaction_writer_.trouble().is_refusal())
+  if (transactions_.ledger().committed() == 0 && !transactions_.trouble().is_refusal)
     return {"no transaction is committed", false, true};
   return {};
 }
 
 void Probe::Begin() {
-  const auto idle = std::ranges::find(committers_, 0, &OffsetCommitter::commits);
-  has_commits_ = idle == committers_.end();
+  const auto idle = std::ranges::find(groups_, 0, &ProbedGroup::commits);
+  has_commits_ = idle == groups_.end();
   if (!has_commits_) {
     not_checked_.push_back(absl::StrFormat("committed offsets, because group %s got %s",
-                                           idle->key(), idle->trouble().text()));
-    for (OffsetCommitter& committer : committers_) committer.Stop();
+                                           idle->name(), idle->trouble().text));
+    for (ProbedGroup& group : groups_) group.Stop();
   }
-  if (transactions_.committed() == 0) {
+  has_transactions_ = transactions_.ledger().committed() > 0;
+  if (!has_transactions_) {
     not_checked_.push_back(absl::StrFormat("transactions, because transactional ID %s got %s",
-                                           options_.name, transaction_writer_.trouble().text()));
-    transaction_writer_.Stop();
-  } else {
-    for (size_t i = 0; i < options_.transaction_partitions.size(); ++i)
-      transaction_auditors_.emplace_back(ground_, cluster_, TransactionAuditOptions(i));
+                                           options_.name, transactions_.trouble().text));
+    transactions_.producer().Halt();
   }
   Micros round_trip{0};
   std::string why_not_idempotent;
   for (const ProbedPartition& one : partitions_) {
-    round_trip = std::max(round_trip, one.writer().round_trip());
-    why_not_idempotent = std::max(why_not_idempotent, one.writer().why_not_idempotent());
+    round_trip = std::max(round_trip, one.round_trip());
+    why_not_idempotent = std::max(why_not_idempotent, one.why_not_idempotent());
   }
   if (!why_not_idempotent.empty())
     not_checked_.push_back("idempotent retries, because the producer got " + why_not_idempotent);
   cluster_.Begin();
+  outages_.Begin();
   // On a distant cluster, every write takes longer than kLeastProbeGap.
   const Micros least = kLeastProbeGap + 2 * round_trip;
-  gaps_.Begin(ground_.loop.Now(), std::min(least, options_.max_gap.value_or(least)));
+  for (sim::GapLog* const log : {&gaps_, &commit_stalls_, &transaction_stalls_})
+    log->Begin(loop_.Now(), std::min(least, options_.max_gap.value_or(least)));
 }
 
-PartitionReader::Options Probe::TransactionAuditOptions(size_t lane) {
-  return {
-      .partition = options_.transaction_partitions[lane],
-      .kind = RecordKind::kTransactional,
-      .on_record = [this, lane](int64_t number, int64_t) { transactions_.OnAudited(lane, number); },
-      .on_start =
-          [this, lane](int64_t offset) {
-            transactions_.BeginAudit(lane, transaction_cut_, offset > 0);
-          }};
+std::set<int32_t> Probe::NotBack() const {
+  std::set<int32_t> brokers;
+  for (const auto& [id, partitions] : outages_.log().Lagging()) brokers.insert(id);
+  for (const auto& [id, broker] : cluster_.timeline().brokers()) {
+    if (!broker.is_listed || broker.failure.has_value()) brokers.insert(id);
+  }
+  return brokers;
 }
 
 Figures Probe::figures() const {
-  Figures figures{.transactions = transactions_.committed()};
+  Figures figures{.transactions = transactions_.ledger().committed()};
   for (const ProbedPartition& one : partitions_) {
-    figures.written += one.writer().acknowledged();
-    figures.read += one.reader().records();
+    figures.written += one.acknowledged();
+    figures.read += one.read();
   }
-  for (const OffsetCommitter& committer : committers_) figures.commits += committer.commits();
+  for (const ProbedGroup& group : groups_) figures.commits += group.commits();
   return figures;
 }
 
 std::vector<std::string> Probe::Groups() const {
   std::vector<std::string> groups;
-  for (const OffsetCommitter& committer : committers_) {
-    if (committer.commits() > 0) groups.push_back(committer.key());
+  for (const ProbedGroup& group : groups_) {
+    if (group.commits() > 0) groups.push_back(group.name());
   }
   return groups;
 }
 
 void Probe::BeginAudit() {
   QCHECK(!audit_began_.has_value());
-  audit_began_ = ground_.loop.Now();
-  gaps_.End(*audit_began_);
+  audit_began_ = loop_.Now();
+  for (sim::GapLog* const log : {&gaps_, &commit_stalls_, &transaction_stalls_})
+    log->End(*audit_began_);
   for (ProbedPartition& partition : partitions_) partition.BeginAudit();
-  for (OffsetCommitter& committer : committers_) committer.BeginAudit();
-  transaction_cut_ = transactions_.begun();
-  for (PartitionReader& auditor : transaction_auditors_) auditor.Start();
+  for (ProbedGroup& group : groups_) group.BeginAudit();
+  if (has_transactions_) transactions_.BeginAudit();
 }
 
 std::optional<TopicDeletions::Deletion> Probe::DeletionOf(
@@ -148,7 +160,7 @@ std::optional<TopicDeletions::Deletion> Probe::DeletionOf(
 }
 
 Probe::Pending Probe::PendingAudit() {
-  const MonoTime now = ground_.loop.Now();
+  const MonoTime now = loop_.Now();
   for (const auto* const topic : {&options_.partitions, &options_.transaction_partitions}) {
     const std::optional<TopicDeletions::Deletion> deletion = DeletionOf(*topic);
     if (!deletion.has_value()) continue;
@@ -165,7 +177,8 @@ Probe::Pending Probe::PendingAudit() {
   if (Pending reads = PendingReads(); !reads.text.empty()) return reads;
   // Otherwise the audit may have read a topic that was created a moment ago.
   read_back_at_ = read_back_at_.value_or(now);
-  if (cluster_.known_as_of() < *read_back_at_) return {"no broker has sent metadata", false, true};
+  if (cluster_.known_as_of() < *read_back_at_ || outages_.sampled_at() < *audit_began_)
+    return {"no broker has sent metadata", false, true};
   return {};
 }
 
@@ -178,30 +191,25 @@ Probe::Pending Probe::PendingReads() {
   for (const ProbedPartition& one : partitions_) {
     if (one.ledger().is_audited()) continue;
     const std::string what = one.name().ToString() + " could not be read back";
-    if (one.writer().trouble().text().empty()) return Waiting(what, one.auditor().trouble());
-    return Waiting(what + " up to a new record, because writes fail", one.writer().trouble());
+    if (one.write_trouble().text.empty()) return Waiting(what, one.audit_trouble());
+    return Waiting(what + " up to a new record, because writes fail", one.write_trouble());
   }
-  for (const OffsetCommitter& one : committers_) {
+  for (const ProbedGroup& one : groups_) {
     if (has_commits_ && !one.is_audited())
-      return Waiting("the offset of group " + one.key() + " could not be fetched", one.trouble());
+      return Waiting("the offset of group " + one.name() + " could not be fetched", one.trouble());
   }
-  if (!has_transactions()) return {};
-  if (!transactions_.is_audited())
-    return Waiting("the transactions could not be read back", transaction_writer_.trouble());
-  for (PartitionReader& auditor : transaction_auditors_) auditor.Stop();
-  transaction_writer_.Finish();
+  if (!has_transactions_) return {};
+  if (!transactions_.ledger().is_audited())
+    return Waiting("the transactions could not be read back", transactions_.trouble());
+  transactions_.producer().Stop();
   // An open transaction would hold back other readers of an existing topic until its timeout.
-  if (!transaction_writer_.is_stopped()) return {"the last transaction is open", false, true};
+  if (!transactions_.producer().idle()) return {"the last transaction is open", false, true};
   return {};
 }
 
 int64_t Probe::audit_progress() const {
-  int64_t progress = 0;
-  for (const ProbedPartition& one : partitions_) progress += one.auditor().records();
-  // An auditor that has passed the cut reads on, and would hide that another one is stuck.
-  for (const PartitionReader& auditor : transaction_auditors_) {
-    progress += std::min(auditor.records(), transaction_cut_);
-  }
+  int64_t progress = transactions_.audited();
+  for (const ProbedPartition& one : partitions_) progress += one.audited();
   return progress;
 }
 
@@ -217,20 +225,19 @@ void Probe::JudgeRecords(Observation* observation) const {
         " could not be read back, because the log start offset had passed them");
   }
   if (!has_commits_) return;
-  if (std::ranges::all_of(committers_, &OffsetCommitter::is_audited))
+  if (std::ranges::all_of(groups_, &ProbedGroup::is_audited))
     observation->checked.insert(kOffsetWentBack);
-  for (const OffsetCommitter& committer : committers_) {
-    committer.Judge(&observation->violations);
-    observation->commit_stall =
-        std::ranges::max(observation->commit_stall, committer.LongestStall(), {}, &Span::length);
-  }
+  for (const ProbedGroup& group : groups_) group.Judge(cluster_.time(), &observation->violations);
+  observation->commit_stall = LongestIn(commit_stalls_, loop_.Now());
 }
 
 Observation Probe::Finish() {
   QCHECK(audit_began_.has_value());
   Observation observation;
   cluster_.Describe(&observation);
-  gaps_.Describe(ground_.loop.Now(), &observation);
+  observation.least_gap = gaps_.least();
+  observation.gaps = gaps_.All(loop_.Now());
+  observation.omitted_gaps = gaps_.omitted();
   std::erase_if(observation.stalls, [this](const Span& one) { return one.begin >= *audit_began_; });
   observation.figures = figures();
   observation.not_checked = not_checked_;
@@ -241,11 +248,13 @@ Observation Probe::Finish() {
   } else {
     JudgeRecords(&observation);
   }
-  if (has_transactions() && !DeletionOf(options_.transaction_partitions).has_value()) {
-    if (transactions_.is_audited()) observation.checked.insert(Violation::Kind::kBrokenTransaction);
-    transactions_.Judge(&observation.violations);
-    observation.transaction_stall = transaction_writer_.LongestStall();
+  if (has_transactions_ && !DeletionOf(options_.transaction_partitions).has_value()) {
+    if (transactions_.ledger().is_audited())
+      observation.checked.insert(Violation::Kind::kBrokenTransaction);
+    transactions_.ledger().Judge(&observation.violations);
+    observation.transaction_stall = LongestIn(transaction_stalls_, loop_.Now());
   }
+  outages_.Describe(loop_.Now(), &observation);
   for (const Violation& one : observation.violations.kept()) observation.checked.insert(one.kind);
   if (const Pending pending = PendingAudit(); !pending.text.empty() && !pending.is_optional)
     observation.undecided.push_back(pending.text);

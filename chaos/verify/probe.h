@@ -12,14 +12,15 @@
 #include <cstdint>
 #include <deque>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "chaos/verify/cluster_watcher.h"
-#include "chaos/verify/gap_log.h"
-#include "chaos/verify/offset_committer.h"
+#include "chaos/verify/outage_watcher.h"
+#include "chaos/verify/probed_group.h"
 #include "chaos/verify/probed_partition.h"
-#include "chaos/verify/transaction_writer.h"
+#include "chaos/verify/probed_transactions.h"
 
 namespace quorate::verify {
 
@@ -32,6 +33,8 @@ struct ProbeOptions {
   int16_t acks = -1;
   int64_t rate = 50;                             // records a second for each partition
   std::optional<Micros> max_gap = std::nullopt;  // Gaps are measured down to this length.
+  std::vector<std::string> excluded = {};        // patterns of topics that may have outages
+  bool is_kafka = false;
 };
 
 // See the top of this file.
@@ -53,9 +56,11 @@ class Probe {
   void Begin();
 
   Figures figures() const;
-  const GapLog& gaps() const { return gaps_; }
+  const sim::GapLog& gaps() const { return gaps_; }
   const ClusterWatcher& cluster() const { return cluster_; }
   const std::vector<std::string>& not_checked() const { return not_checked_; }
+  // The brokers that are away, or have not rejoined their ISRs.
+  std::set<int32_t> NotBack() const;
   // The groups that it may have created.
   std::vector<std::string> Groups() const;
 
@@ -66,25 +71,24 @@ class Probe {
   Observation Finish();
 
  private:
-  PartitionReader::Options TransactionAuditOptions(size_t lane);
   // The same as PendingAudit, but without a look at the metadata.
   Pending PendingReads();
   std::optional<TopicDeletions::Deletion> DeletionOf(const std::vector<PartitionName>& topic) const;
   bool AreRecordsAudited() const;
   // Also the offsets of the groups, which the deletion of a topic deletes with it.
   void JudgeRecords(Observation* observation) const;
-  bool has_transactions() const { return !transaction_auditors_.empty(); }
 
   const ProbeOptions options_;
-  const ProbeGround ground_;
+  EventLoop& loop_;
   ClusterWatcher cluster_;
-  GapLog gaps_;
+  OutageWatcher outages_;
+  sim::GapLog gaps_;
+  sim::GapLog commit_stalls_;
+  sim::GapLog transaction_stalls_;
   std::deque<ProbedPartition> partitions_;
-  std::deque<OffsetCommitter> committers_;
-  TransactionLedger transactions_;
-  TransactionWriter transaction_writer_;
-  std::deque<PartitionReader> transaction_auditors_;  // empty if transactions are skipped
-  int64_t transaction_cut_ = 0;
+  std::deque<ProbedGroup> groups_;
+  ProbedTransactions transactions_;
+  bool has_transactions_ = false;
   bool has_commits_ = false;
   std::optional<MonoTime> audit_began_;
   std::optional<MonoTime> read_back_at_;

@@ -3,7 +3,6 @@
 #include <charconv>
 
 #include "absl/strings/str_cat.h"
-#include "chaos/verify/probe_link.h"
 
 namespace quorate::verify {
 namespace {
@@ -36,32 +35,29 @@ std::optional<ProbeRecord> ParseProbeRecord(std::string_view value) {
   return record;
 }
 
-kafka::ProduceRequest ProbeProduceRequest(const std::string& test, const PartitionName& partition,
-                                          NumberSet::Range numbers, const BatchOptions& options,
-                                          WallMillis now) {
-  RecordBatchBuilder batch(options);
-  for (int64_t number = numbers.first; number < numbers.second; ++number) {
-    const std::string text = absl::StrCat(options.transactional ? kTransactionalWord : kPlainWord,
-                                          number, kBeforeTest, test);
-    batch.Add(now, text, text);
-  }
-  kafka::ProduceRequest request;
-  request.acks = -1;
-  request.timeout_ms = static_cast<int32_t>(kProbeTimeout / Millis(1));
-  auto& topic = request.topic_data.emplace_back();
-  topic.name = partition.topic;
-  topic.partition_data.push_back(
-      {partition.index, kafka::Records(SharedBytes::FromString(batch.Build()))});
-  return request;
+sim::RecordMaker ProbeRecordMaker(const std::string& test, RecordKind kind) {
+  const char* const word = kind == RecordKind::kPlain ? kPlainWord : kTransactionalWord;
+  return [test, word](int64_t number, WallMillis now, RecordBatchBuilder* builder) {
+    const std::string text = absl::StrCat(word, number, kBeforeTest, test);
+    builder->Add(now, text, text);
+  };
 }
 
-Produced ProducedIn(const kafka::ProduceResponse& response) {
-  if (response.responses.size() != 1 || response.responses[0].partition_responses.size() != 1)
-    return {};
-  const auto& result = response.responses[0].partition_responses[0];
-  const kafka::KafkaError error = kafka::ErrorFromCode(result.error_code);
-  if (error == kafka::KafkaError::kDuplicateSequenceNumber) return {kafka::KafkaError::kNone, -1};
-  return {error, result.base_offset};
+sim::ConsumerOptions ProbeConsumerOptions(
+    const std::string& test, RecordKind kind,
+    const std::function<void(int64_t number, int64_t offset)>& on_record,
+    const std::function<void(int64_t offset)>& on_log_start) {
+  const auto take = [=](const sim::PartitionName&, const Record& record) {
+    const std::optional<ProbeRecord> ours = ParseProbeRecord(record.value.value_or(""));
+    if (ours && ours->kind == kind && ours->test == test)
+      on_record(ours->number, record.offset.value());
+  };
+  // A broker may respond at once although it has nothing.
+  return {.pause = Millis(5),
+          .on_committed = take,
+          .compacted = true,
+          .reads_uncommitted = kind == RecordKind::kPlain,
+          .on_log_start = on_log_start};
 }
 
 }  // namespace quorate::verify

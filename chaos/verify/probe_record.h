@@ -10,15 +10,13 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
 
-#include "chaos/verify/number_set.h"
-#include "chaos/verify/observation.h"
-#include "proto/kafka/error.h"
-#include "proto/kafka/messages/produce.h"
-#include "storage/records/record_batch_builder.h"
+#include "checking/consumer.h"
+#include "checking/sent_record.h"
 
 namespace quorate::verify {
 
@@ -34,19 +32,14 @@ struct ProbeRecord {
 // nullopt if no test has written `value`.
 std::optional<ProbeRecord> ParseProbeRecord(std::string_view value);
 
-// The last version that names topics, and leaves transactions to their first protocol.
-inline constexpr int16_t kProbeProduceVersion = 11;
+// Makes the records of `test`.
+sim::RecordMaker ProbeRecordMaker(const std::string& test, RecordKind kind);
 
-// A request with one batch, of the records `numbers`. They are transactional if `options` are.
-kafka::ProduceRequest ProbeProduceRequest(const std::string& test, const PartitionName& partition,
-                                          NumberSet::Range numbers, const BatchOptions& options,
-                                          WallMillis now);
-
-// The outcome of such a request.
-struct Produced {
-  kafka::KafkaError error = kafka::KafkaError::kUnknownServerError;
-  int64_t offset = -1;  // -1: the broker had the batch already, and does not say where
-};
-Produced ProducedIn(const kafka::ProduceResponse& response);
+// Of a consumer that passes on the records of `test`, with read_committed if they are
+// transactional.
+sim::ConsumerOptions ProbeConsumerOptions(
+    const std::string& test, RecordKind kind,
+    const std::function<void(int64_t number, int64_t offset)>& on_record,
+    const std::function<void(int64_t offset)>& on_log_start = nullptr);
 
 }  // namespace quorate::verify

@@ -39,10 +39,10 @@ class ProbedCluster : public sim::SimulatedCluster {
   }
   ~ProbedCluster() { Stop(); }
 
-  Conclusion Finish(std::optional<Micros> max_gap = std::nullopt) {
+  Conclusion Finish() {
     RunAsClient([this] { probe_->BeginAudit(); });
     Await([this] { return probe_->PendingAudit().text.empty(); });
-    return ConcludeMaintenance(probe_->Finish(), max_gap);
+    return ConcludeMaintenance(probe_->Finish());
   }
   void KillEachBehindACut() {
     for (int id = 1; id <= kNodes; ++id) {
@@ -72,7 +72,7 @@ TEST(ProbeTest, CrashesOfASoundClusterPassAndExplainTheirGaps) {
   for (const Violation& one : conclusion.observation.violations.kept()) ADD_FAILURE() << one.text;
   EXPECT_THAT(conclusion.observation.undecided, ::testing::IsEmpty());
   EXPECT_EQ(conclusion.outcome, TestOutcome::kPassed);
-  EXPECT_EQ(conclusion.observation.checked.size(), 5U);
+  EXPECT_EQ(conclusion.observation.checked.size(), 8U);
   EXPECT_EQ(std::ranges::count_if(AbsencesIn(conclusion.observation), &Absence::has_left), 3);
   EXPECT_GT(conclusion.LongestGap(), Millis(300));
   for (const ExplainedGap& gap : conclusion.gaps) {
@@ -96,10 +96,14 @@ TEST(ProbeTest, AClusterThatStaysDownHasOpenGapsAndNoLoss) {
   for (int id = 1; id <= 2; ++id) cluster.node(id).Crash(SimNode::End::kProcess);
   cluster.RunFor(seconds(1));
   const Conclusion conclusion = cluster.Finish();
-  EXPECT_EQ(conclusion.outcome, TestOutcome::kInconclusive);
+  EXPECT_EQ(conclusion.outcome, TestOutcome::kFailed);
   EXPECT_THAT(conclusion.observation.undecided,
-              ::testing::ElementsAre(HasSubstr("could not be read back"),
-                                     HasSubstr("no test partition had an election")));
+              ::testing::Contains(HasSubstr("could not be read back")));
+  EXPECT_EQ(conclusion.observation.violations.CountOf(Violation::Kind::kLost), 0);
+  // Without a quorum, the metadata still has three replicas in sync.
+  EXPECT_THAT(conclusion.observation.outages,
+              ::testing::Contains(
+                  ::testing::Field(&Outage::cause, HasSubstr("brokers 1 and 2 were away"))));
   EXPECT_TRUE(std::ranges::any_of(conclusion.gaps, &ExplainedGap::is_open));
 }
 

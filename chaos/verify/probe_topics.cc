@@ -16,6 +16,7 @@
 #include "base/status_macros.h"
 #include "chaos/verify/probe_record.h"
 #include "proto/kafka/messages/create_partitions.h"
+#include "proto/kafka/messages/describe_acls.h"
 #include "storage/records/record_iterator.h"
 
 namespace quorate::verify {
@@ -90,6 +91,13 @@ TopicShape UsualShape(BrokerClients& cluster, const std::string& name) {
     shape.replicas = static_cast<size_t>(trial->replication_factor);
   } else if (!trial.ok()) {
     trial = CreateTopic(cluster, NewTopicOf(name, 1, shape), /*dry_run=*/true);
+  }
+  // Redpanda allows only odd numbers.
+  if (shape.replicas == 2 &&
+      kafka::CarriedError(
+          CreateTopic(cluster, NewTopicOf(name, 1, shape), /*dry_run=*/true).status()) ==
+          kafka::KafkaError::kInvalidReplicationFactor) {
+    return {1};
   }
   const size_t highest = std::max<size_t>(shape.replicas - 1, 1);
   if (!trial.ok() || !trial->configs.has_value()) return shape;
@@ -250,6 +258,16 @@ std::string SettingsText(BrokerChannel& cluster, const TopicMetadata& topic) {
   return text;
 }
 
+bool HasAuthorizer(BrokerChannel& cluster, const std::string& topic) {
+  constexpr int8_t kAny = 1;
+  kafka::DescribeAclsRequest request;
+  request.resource_type_filter = request.pattern_type_filter = kAny;
+  request.operation = request.permission_type = kAny;
+  request.resource_name_filter = topic;
+  return kafka::CarriedError(cluster.Send(request).status()) !=
+         kafka::KafkaError::kSecurityDisabled;
+}
+
 void ChoosePartitions(const kafka::MetadataResponse& metadata, ProbeTopics* topics) {
   const std::string name = metadata.topics.front().name.value_or("");
   const std::map<int32_t, int32_t> led = LedPartitions(metadata);
@@ -313,6 +331,7 @@ absl::Status PrepareTopics(BrokerClients& cluster, const TopicWish& wish, ProbeT
       retention_ms >= 0 && retention_ms < kDayMs) {
     topics->short_retention = absl::StrFormat("retention.ms=%d", retention_ms);
   }
+  topics->may_hide_topics = HasAuthorizer(cluster, name);
   topics->settings = SettingsText(cluster, metadata.topics.front());
   return absl::OkStatus();
 }

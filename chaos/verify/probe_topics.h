@@ -29,8 +29,9 @@ struct ProbeTopics {
   std::vector<std::string> created;  // to be deleted, even after an error
   std::string settings;              // "replication factor 3, min.insync.replicas=2"
   std::vector<std::string> not_checked;
-  std::string short_retention;  // "retention.ms=1000"; empty from a day on
-  bool may_delete = true;       // by the ACLs
+  std::string short_retention;   // "retention.ms=1000"; empty from a day on
+  bool may_hide_topics = false;  // The cluster has an authorizer.
+  bool may_delete = true;        // by the ACLs
 };
 
 // ERRORS: kFailedPrecondition if the existing topic has records that no test has written; those of

@@ -48,6 +48,18 @@ json EventJson(const TimeBase& time, const ClusterEvent& event) {
           {"text", event.Text()}};
 }
 
+json OutageJson(const TimeBase& time, const Outage& outage) {
+  return {{"kind",
+           KindName(outage.is_offline ? Violation::Kind::kOffline : Violation::Kind::kUnderMinIsr)},
+          {"time", TimeText(time.WallAt(outage.begin))},
+          {"at_ms", time.ElapsedMs(outage.begin)},
+          {"duration_ms", (outage.end - outage.begin) / Millis(1)},
+          {"ended", !outage.is_open},
+          {"topic", outage.topic},
+          {"partitions", outage.partitions},
+          {"text", outage.cause}};
+}
+
 json ViolationJson(const Violation& violation) {
   const bool has_partition = !violation.partition.topic.empty();
   return {{"kind", KindName(violation.kind)},
@@ -75,6 +87,8 @@ std::string ConclusionJson(const Conclusion& conclusion) {
   for (const ExplainedGap& one : conclusion.gaps) gaps.push_back(GapJson(seen.time, one));
   json events = json::array();
   for (const ClusterEvent& one : seen.events) events.push_back(EventJson(seen.time, one));
+  json outages = json::array();
+  for (const Outage& one : seen.outages) outages.push_back(OutageJson(seen.time, one));
   const json all = {{"schema", "quorate.chaos.verify/1"},
                     {"verdict", kOutcomeNames.at(static_cast<size_t>(conclusion.outcome))},
                     {"inconclusive", seen.undecided},
@@ -92,6 +106,9 @@ std::string ConclusionJson(const Conclusion& conclusion) {
                     {"gaps", gaps},
                     {"omitted_gaps", seen.omitted_gaps},
                     {"events", events},
+                    {"outages", outages},
+                    {"partitions_watched", seen.watched_partitions},
+                    {"sample_period_ms", seen.sample_period / Millis(1)},
                     {"records_written", seen.figures.written},
                     {"records_read", seen.figures.read},
                     {"offsets_committed", seen.figures.commits},

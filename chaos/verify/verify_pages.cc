@@ -1,15 +1,12 @@
 #include "chaos/verify/verify_pages.h"
 
 #include <algorithm>
-#include <array>
 #include <map>
 #include <vector>
 
 #include "absl/strings/str_format.h"
 #include "absl/strings/str_join.h"
-#include "chaos/page_parts.h"
 #include "chaos/verify/absence.h"
-#include "history/moment.h"
 
 namespace quorate::verify {
 namespace {
@@ -113,25 +110,8 @@ std::string TableHtml(const std::vector<std::string>& header,
   return html;
 }
 
-}  // namespace
-
-std::string ConclusionHtml(const Conclusion& conclusion, const std::string& subject) {
+std::string FiguresHtml(const Conclusion& conclusion) {
   const Observation& seen = conclusion.observation;
-  const std::string title = "Failover test of " + subject;
-  std::string html = chaos::PageHead(title, kLaneStyle);
-  absl::StrAppendFormat(
-      &html, "<h1>%s</h1><p class=\"sum %s\">%s</p><p class=\"dim\">From %s, for %s.</p>",
-      Escaped(title), conclusion.outcome == chaos::TestOutcome::kPassed ? "good" : "bad",
-      Escaped(chaos::ResultLine(conclusion.outcome, conclusion.Summary())),
-      TimeText(seen.time.wall_ms), SecondsText(seen.end - seen.time.begin));
-  const auto add_card = [&html](const char* kind, const char* label, const std::string& text) {
-    absl::StrAppendFormat(&html, "<div class=\"card %s\"><b>%s:</b> %s</div>", kind, label,
-                          Escaped(text));
-  };
-  for (const Violation& one : seen.violations.kept()) add_card("", KindName(one.kind), one.text);
-  for (const std::string& why : seen.undecided) add_card("ok", "inconclusive", why);
-  for (const std::string& note : conclusion.Notes()) add_card("ok", "note", note);
-  for (const std::string& what : seen.not_checked) add_card("ok", "not checked", what);
   std::vector<std::vector<std::string>> gaps;
   for (const ExplainedGap& gap : conclusion.gaps) {
     gaps.push_back({seen.time.Text(gap.begin), (gap.is_open ? "> " : "") + SecondsText(gap.length),
@@ -143,56 +123,46 @@ std::string ConclusionHtml(const Conclusion& conclusion, const std::string& subj
                       event.metadata_offset < 0 ? "" : std::to_string(event.metadata_offset),
                       event.Text()});
   }
-  return html + "<h2>Timeline</h2>" + LanesHtml(conclusion) + "<h2>Gaps of " +
+  return "<h2>Timeline</h2>" + LanesHtml(conclusion) + "<h2>Gaps of " +
          SecondsText(seen.least_gap) + " or more</h2>" +
          TableHtml({"Time", "Duration", "In", "Partitions", "Cause"}, gaps) + "<h2>Events</h2>" +
-         TableHtml({"Time", "Metadata offset", "Event"}, events) + "</body></html>\n";
+         TableHtml({"Time", "Metadata offset", "Event"}, events);
 }
 
-std::string ConclusionJunit(const Conclusion& conclusion, const std::string& subject) {
-  constexpr std::array<const char*, kViolationKinds> kCaseNames = {
-      "no record is lost",     "no record is duplicated",  "no record is reordered",
-      "no offset goes back",   "no transaction is broken", "no gap is too long",
-      "no guarantee is broken"};
+}  // namespace
+
+chaos::TestReport ReportOfConclusion(const Conclusion& conclusion, const std::string& subject) {
   const Observation& seen = conclusion.observation;
-  std::string cases;
-  std::map<std::string, int> counts;  // by the element of a case
-  const auto add_case = [&](const std::string& name, const std::string& element,
-                            const std::vector<std::string>& lines) {
-    ++counts["testcase"];
-    absl::StrAppendFormat(&cases, "  <testcase classname=\"%s\" name=\"%s\">", Escaped(subject),
-                          Escaped(name));
-    if (!lines.empty()) {
-      ++counts[element];
-      absl::StrAppendFormat(&cases, "<%s message=\"%s\">%s</%s>", element, Escaped(lines.front()),
-                            Escaped(absl::StrJoin(lines, "\n")), element);
-    }
-    cases += "</testcase>\n";
-  };
+  chaos::TestReport report{
+      .subject = subject,
+      .title = "in a failover test",
+      .outcome = conclusion.outcome,
+      .result_line = chaos::ResultLine(conclusion.outcome, conclusion.Summary()),
+      .duration = seen.end - seen.time.begin,
+      .undecided = seen.undecided,
+      .not_checked = seen.not_checked,
+      .figures = FiguresHtml(conclusion),
+      .style = kLaneStyle};
   for (size_t kind = 0; kind < kViolationKinds; ++kind) {
-    std::vector<std::string> lines;
+    chaos::TestReport::Case test{WordsFor(static_cast<Violation::Kind>(kind)).check};
     for (const Violation& one : seen.violations.kept()) {
-      if (static_cast<size_t>(one.kind) == kind) lines.push_back(one.text);
+      if (static_cast<size_t>(one.kind) != kind) continue;
+      test.state = chaos::TestReport::Case::State::kFailed;
+      test.text += one.text + "\n";
+      report.cards.push_back({KindName(one.kind), one.text, /*is_bad=*/true});
     }
     // What was not checked must not seem to have passed.
-    if (!lines.empty() || seen.checked.contains(static_cast<Violation::Kind>(kind)))
-      add_case(kCaseNames.at(kind), "failure", lines);
+    if (test.text.empty() && !seen.checked.contains(static_cast<Violation::Kind>(kind))) continue;
+    report.checked.push_back(test.name);
+    report.cases.push_back(test);
   }
-  add_case("the test is conclusive", "error", seen.undecided);
-  for (const std::string& what : seen.not_checked)
-    add_case(what.substr(0, what.find(',')), "skipped", {what});
-  std::string output = chaos::ResultLine(conclusion.outcome, conclusion.Summary()) + "\n";
+  for (const std::string& note : conclusion.Notes()) report.cards.push_back({"note", note});
   for (const ExplainedGap& gap : conclusion.gaps) {
-    absl::StrAppendFormat(&output, "%s: %s of partitions %s stalled for %s: %s\n",
-                          seen.time.Text(gap.begin), gap.KindText(), gap.PartitionsText(),
-                          SecondsText(gap.length), gap.Explanation());
+    report.output.push_back(absl::StrFormat(
+        "%s: %s of partitions %s stalled for %s: %s", seen.time.Text(gap.begin), gap.KindText(),
+        gap.PartitionsText(), SecondsText(gap.length), gap.Explanation()));
   }
-  return absl::StrFormat(
-      "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuite name=\"quorate chaos\" tests=\"%d\" "
-      "failures=\"%d\" errors=\"%d\" skipped=\"%d\" time=\"%.3f\">\n%s  <system-out>%s</system-out>"
-      "\n</testsuite>\n",
-      counts["testcase"], counts["failure"], counts["error"], counts["skipped"],
-      static_cast<double>(seen.time.ElapsedMs(seen.end)) / 1000, cases, Escaped(output));
+  return report;
 }
 
 }  // namespace quorate::verify

@@ -1,22 +1,17 @@
 // chaos/verify/verify_pages.h
 //
-// A conclusion as a page for people, and as JUnit's XML for build servers. `subject` names the
-// cluster.
-//
 // Pure.
 #pragma once
 
 #include <string>
 
+#include "chaos/results/test_report.h"
 #include "chaos/verify/conclusion.h"
 
 namespace quorate::verify {
 
-// It has a timeline with one lane for each broker, and needs no outside resources.
-std::string ConclusionHtml(const Conclusion& conclusion, const std::string& subject);
-
-// It has a test case for each kind of violation, and one that has an error if the test is
-// inconclusive.
-std::string ConclusionJunit(const Conclusion& conclusion, const std::string& subject);
+// It has a timeline with one lane for each broker, and a case for each kind of violation that was
+// checked. `subject` names the cluster.
+chaos::TestReport ReportOfConclusion(const Conclusion& conclusion, const std::string& subject);
 
 }  // namespace quorate::verify

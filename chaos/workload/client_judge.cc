@@ -19,13 +19,16 @@ void ClientJudge::OnHolding(const std::string& member, const Holding& holding, M
 void ClientJudge::OnSend(const PartitionName& partition, const RecordName& record) {
   if (partition.topic == compacted_) return last_values_.OnSend(partition, record);
   records_.OnSend(partition, record);
-  gaps.OnSend(partition, clock_.Now());
+  ++unacknowledged_[partition];
+  gaps.Await({PartitionGap::Kind::kWrites, partition}, clock_.Now());
 }
 
 void ClientJudge::OnAck(const PartitionName& partition, const RecordName& record, int64_t offset) {
   if (partition.topic == compacted_) return;
   records_.OnAck(partition, record, offset);
-  gaps.OnAck(partition, clock_.Now());
+  const GapLog::Key key(PartitionGap::Kind::kWrites, partition);
+  gaps.OnProgress(key, clock_.Now());
+  if (--unacknowledged_[partition] > 0) gaps.Await(key, clock_.Now());
 }
 
 }  // namespace quorate::sim

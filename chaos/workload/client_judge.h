@@ -6,12 +6,13 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
 
 #include "base/clock.h"
-#include "chaos/workload/gap_meter.h"
+#include "chaos/workload/failure_gaps.h"
 #include "checking/checked_history.h"
 
 namespace quorate::sim {
@@ -22,7 +23,9 @@ class ClientJudge final : public CheckedHistory {
   // `exact_watermarks`: no answer has records above the high watermark that it tells. Apache Kafka
   // tells the one that it had before it read them.
   ClientJudge(const Clock& clock, std::string compacted, bool exact_watermarks)
-      : clock_(clock), compacted_(std::move(compacted)), exact_watermarks_(exact_watermarks) {}
+      : clock_(clock), compacted_(std::move(compacted)), exact_watermarks_(exact_watermarks) {
+    gaps.Begin(clock.Now(), kLeastGap);
+  }
 
   Verdict& verdict() { return verdict_; }
   const Verdict& verdict() const { return verdict_; }
@@ -31,7 +34,7 @@ class ClientJudge final : public CheckedHistory {
   LastValueChecker& last_values() { return last_values_; }
   TransactionChecker& transactions() { return transactions_; }
   AnswersChecker& answers() { return answers_; }
-  GapMeter gaps;  // of the topic that is not compacted
+  GapLog gaps;  // of the topic that is not compacted
 
   // A group member is expired by force between these two calls, so a membership that was confirmed
   // before the second one may end without a timeout.
@@ -55,6 +58,7 @@ class ClientJudge final : public CheckedHistory {
   const std::string compacted_;
   const bool exact_watermarks_;
   std::set<std::string> members_;
+  std::map<PartitionName, int64_t> unacknowledged_;  // records
   std::optional<MonoTime> expired_until_;
 };
 

@@ -6,6 +6,8 @@
 // Composition root code. Made, used and destroyed by one other thread.
 #pragma once
 
+#include <functional>
+#include <future>
 #include <memory>
 #include <optional>
 #include <string>
@@ -14,7 +16,6 @@
 #include "base/posix/posix_blocking_pool.h"
 #include "base/posix/posix_clock.h"
 #include "base/posix/posix_network.h"
-#include "chaos/workload/loop_waiter.h"
 #include "client/login_network.h"
 #include "security/login/password.h"
 #include "security/tls/tls_context.h"
@@ -37,7 +38,17 @@ class LiveLoop {
 
   EventLoop& loop() { return *thread_.loop(); }
   Network& network() { return *top_; }
-  LoopWaiter& waiter() { return waiter_; }
+  // Returns the result of `work`, which runs on the loop. BLOCKS. REQUIRES: not on the loop.
+  template <typename Work>
+  auto Run(Work work) {
+    std::packaged_task<decltype(work())()> task(std::move(work));
+    auto result = task.get_future();
+    loop().Post([task = std::move(task)]() mutable { task(); });
+    return result.get();
+  }
+  // Runs `missing` again and again until it says nothing, or `patience` is over. Returns what it
+  // said last.
+  std::string Await(const std::function<std::string()>& missing, Micros patience);
 
  private:
   PosixClock clock_;
@@ -48,7 +59,6 @@ class LiveLoop {
   std::unique_ptr<Network> tls_;    // over network_; may be null
   std::unique_ptr<Network> login_;  // over both; may be null
   Network* top_ = &network_;
-  LoopWaiter waiter_;
 };
 
 }  // namespace quorate::sim

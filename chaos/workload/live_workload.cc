@@ -9,7 +9,7 @@ namespace quorate::sim {
 LiveWorkload::LiveWorkload(const WorkloadOptions& options, const WorkloadAccess& access,
                            std::function<bool()> interrupted)
     : interrupted_(std::move(interrupted)), live_("workload", access) {
-  loop_.Run(
+  live_.Run(
       [&] { workload_ = std::make_unique<Workload>(live_.loop(), live_.network(), options); });
 }
 
@@ -19,9 +19,8 @@ absl::StatusOr<std::unique_ptr<LiveWorkload>> LiveWorkload::Start(
     const WorkloadOptions& options, const WorkloadAccess& access,
     std::function<bool()> interrupted) {
   std::unique_ptr<LiveWorkload> live(new LiveWorkload(options, access, std::move(interrupted)));
-  std::vector<Phase> phases;
-  live->loop_.Run([&] { phases = live->workload_->Opening(); });
-  Q_ASSIGN_OR_RETURN(const std::string missing, live->Go(phases, /*stops_at_first=*/true));
+  Q_ASSIGN_OR_RETURN(const std::string missing,
+                     live->Go(live->Invoke(&Workload::Opening), /*stops_at_first=*/true));
   if (!missing.empty()) return absl::UnavailableError(missing);
   return live;
 }
@@ -30,55 +29,27 @@ absl::StatusOr<std::string> LiveWorkload::Go(const std::vector<Phase>& phases,
                                              bool stops_at_first) {
   std::string first;
   for (const Phase& phase : phases) {
-    Micros patience{0};
-    loop_.Run([&] {
-      phase.begin();
-      patience = workload_->PatienceFor(phase);
-    });
+    live_.Run(phase.begin);
     if (!phase.missing) continue;
     bool ended = false;
-    const std::string missing = loop_.Await(
+    const std::string missing = live_.Await(
         [&] {
           ended = interrupted_();
           return ended ? "" : phase.missing();
         },
-        patience);
+        Invoke(&Workload::PatienceFor, phase));
     if (ended) return absl::CancelledError("interrupted");
     if (missing.empty()) continue;
     if (first.empty()) first = missing;
     if (stops_at_first) break;
-    loop_.Run([&] { workload_->OnBroken(phase, missing); });
+    Invoke(&Workload::OnBroken, phase, missing);
   }
   return first;
 }
 
-void LiveWorkload::OnFailure(const std::string& kind) {
-  loop_.Run([&] { workload_->OnFailure(kind); });
-}
-
-void LiveWorkload::BeginExpiry() {
-  loop_.Run([&] { workload_->BeginExpiry(); });
-}
-
-void LiveWorkload::EndExpiry() {
-  loop_.Run([&] { workload_->EndExpiry(); });
-}
-
-void LiveWorkload::Storm(Micros time) {
-  loop_.Run([&] { workload_->Storm(time); });
-}
-
 absl::StatusOr<WorkloadOutcome> LiveWorkload::Finish() {
-  std::vector<Phase> phases;
-  loop_.Run([&] { phases = workload_->Closing(); });
-  Q_RETURN_IF_ERROR(Go(phases, /*stops_at_first=*/false).status());
-  return OutcomeSoFar();
-}
-
-WorkloadOutcome LiveWorkload::OutcomeSoFar() {
-  WorkloadOutcome outcome;
-  loop_.Run([&] { outcome = workload_->Outcome(); });
-  return outcome;
+  Q_RETURN_IF_ERROR(Go(Invoke(&Workload::Closing), /*stops_at_first=*/false).status());
+  return Invoke(&Workload::Outcome);
 }
 
 }  // namespace quorate::sim

@@ -4,7 +4,7 @@
 // any cluster that speaks Kafka's protocol:
 //
 //   auto workload = LiveWorkload::Start(options, access, interrupted);
-//   (*workload)->OnFailure("a leader dies");  // and somebody kills it, and so on
+//   (*workload)->Invoke(&Workload::OnFailure, "a leader dies");  // and somebody kills it
 //   const WorkloadOutcome outcome = *(*workload)->Finish();
 //
 // Composition root code. Made, told and destroyed by one thread.
@@ -34,19 +34,15 @@ class LiveWorkload {
   // The clients end at once.
   ~LiveWorkload();
 
-  // Somebody breaks something now: the gaps that follow are put down to it.
-  void OnFailure(const std::string& kind);
-  // A group member is expired by force between these calls.
-  void BeginExpiry();
-  void EndExpiry();
-  // Admin requests of all kinds for so long.
-  void Storm(Micros time);
+  // Calls a method of the workload on its loop.
+  template <typename Method, typename... Arguments>
+  auto Invoke(Method method, const Arguments&... arguments) {
+    return live_.Run([&] { return (workload_.get()->*method)(arguments...); });
+  }
 
   // Ends the clients, reads everything back, and judges. BLOCKS: some 10 s; minutes if the cluster
   // does not recover. REQUIRES: nothing is broken any more; called once. ERRORS: kCancelled.
   absl::StatusOr<WorkloadOutcome> Finish();
-  // Without reading anything back.
-  WorkloadOutcome OutcomeSoFar();
 
  private:
   LiveWorkload(const WorkloadOptions& options, const WorkloadAccess& access,
@@ -57,7 +53,6 @@ class LiveWorkload {
 
   const std::function<bool()> interrupted_;
   LiveLoop live_;
-  LoopWaiter& loop_ = live_.waiter();
   std::unique_ptr<Workload> workload_;
 };
 

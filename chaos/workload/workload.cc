@@ -115,7 +115,7 @@ void Workload::OnBroken(const Phase& phase, const std::string& missing) {
   judge_.verdict().Add(phase.promise, missing);
 }
 
-void Workload::OnFailure(const std::string& kind) { judge_.gaps.OnFailure(kind, loop_.Now()); }
+void Workload::OnFailure(const std::string& kind) { failures_.emplace_back(loop_.Now(), kind); }
 
 void Workload::Storm(Micros time) {
   if (storm_ == nullptr) {
@@ -133,8 +133,8 @@ WorkloadOutcome Workload::Outcome() const {
   outcome.read = records_->read();
   outcome.commits = groups_->commits();
   outcome.transactions = transactions_->committed();
-  outcome.gaps = judge_.gaps.Summary(loop_.Now());
   outcome.single_gaps = judge_.gaps.All(loop_.Now());
+  outcome.gaps = GapsByFailure(outcome.single_gaps, failures_);
   return outcome;
 }
 

@@ -17,7 +17,7 @@
 #include "base/clock.h"
 #include "base/network.h"
 #include "chaos/workload/client_judge.h"
-#include "chaos/workload/gap_meter.h"
+#include "chaos/workload/failure_gaps.h"
 #include "chaos/workload/live_clients.h"
 #include "chaos/workload/phase.h"
 #include "checking/admin_storm.h"
@@ -53,7 +53,7 @@ struct WorkloadOutcome {
   uint64_t commits = 0;               // of groups' offsets, by partition
   uint64_t transactions = 0;          // committed
   std::vector<FailureGaps> gaps;
-  std::vector<GapMeter::Gap> single_gaps;
+  std::vector<PartitionGap> single_gaps;
 };
 
 class Workload {
@@ -71,6 +71,7 @@ class Workload {
   // What `phase` is for did not come true in time.
   void OnBroken(const Phase& phase, const std::string& missing);
 
+  // Somebody breaks something now: the gaps that follow are put down to it.
   void OnFailure(const std::string& kind);
   // As in ClientJudge.
   void BeginExpiry() { judge_.BeginExpiry(); }
@@ -93,6 +94,7 @@ class Workload {
   std::unique_ptr<TransactionsPart> transactions_;
   std::unique_ptr<KeysPart> keys_;
   MonoTime calm_since_;
+  FailureTimes failures_;
 };
 
 }  // namespace quorate::sim

@@ -20,19 +20,18 @@
 #include "absl/strings/str_join.h"
 #include "backup/store/directory_store.h"
 #include "backup/store/s3_store.h"
-#include "base/posix/home_directory.h"
 #include "base/posix/posix_clock.h"
 #include "base/posix/posix_file_system.h"
 #include "base/posix/posix_random.h"
 #include "base/posix/record_lock.h"
 #include "base/printable.h"
 #include "base/status_macros.h"
-#include "cli/backup/credential_process.h"
 #include "cli/shared/offset_goal.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/stop_signal.h"
 #include "cli/terminal/terminal.h"
 #include "cli/terminal/text_file.h"
+#include "client/blocking/aws/credential_process.h"
 #include "history/moment.h"
 
 namespace quorate {
@@ -55,17 +54,12 @@ absl::StatusOr<std::unique_ptr<ObjectStore>> NewStoreAt(const BackupLocation& lo
           "--endpoint, --region and --ca-file need a target of the form s3://BUCKET/PREFIX");
     return NewDirectoryStore(&LocalFiles(), location.url, after_piece);
   }
-  const auto variable = [](const char* name) -> std::string {
-    if (std::string_view(name) == "HOME") return HomeDirectory();
-    const char* const value = std::getenv(name);
-    return value == nullptr ? "" : value;
-  };
-  Q_ASSIGN_OR_RETURN(S3Settings settings,
-                     ResolveS3Settings(LocalFiles(), location.url, location.s3, variable));
+  Q_ASSIGN_OR_RETURN(S3Settings settings, ResolveS3Settings(LocalFiles(), location.url, location.s3,
+                                                            AwsVariableOfProcess));
   static const PosixClock kClock;
   S3Env env{.files = &LocalFiles(),
             .clock = &kClock,
-            .variables = variable,
+            .variables = AwsVariableOfProcess,
             .timeout = location.timeout(),
             .seed = PosixRandom().Next(),
             .is_interrupted = location.is_interrupted,

@@ -69,18 +69,20 @@ void PrintOutcome(const sim::WorkloadOutcome& outcome, const verify::Conclusion&
   PrintDoubts(conclusion.observation);
   PrintLine(chaos::ResultLine(
       conclusion.outcome,
-      absl::StrFormat("%s injected, %s; %d records written, %d reads checked, %d offsets "
+      absl::StrFormat("%s injected, %s; %s; %d records written, %d reads checked, %d offsets "
                       "and %d transactions committed; seed %d",
                       Counted(std::ssize(conclusion.observation.faults), "fault"),
                       Counted(static_cast<int64_t>(outcome.violation_count), "violation"),
-                      outcome.written, outcome.read, outcome.commits, outcome.transactions, seed)));
+                      conclusion.AbsenceText(), outcome.written, outcome.read, outcome.commits,
+                      outcome.transactions, seed)));
 }
 
 int ReportCertificate(const CertificateOptions& options, FaultSession::Result result,
                       uint64_t seed) {
   const verify::Conclusion conclusion = verify::Conclude(std::move(result.observation));
   if (options.output == "json") {
-    PrintJson(CertificateJson(result.outcome, conclusion, seed));
+    Print(options.report.WithOrigin(CertificateJson(result.outcome, conclusion, seed)
+                                        .dump(-1, ' ', false, json::error_handler_t::replace)));
   } else {
     PrintOutcome(result.outcome, conclusion, seed);
   }

@@ -108,7 +108,7 @@ std::vector<FailureKind> Failures::OfClients() {
       Event("A producer is fenced", "fence", [this] { return names_.transactional_id; }),
       {"Topics are created and deleted",
        [this]() -> absl::StatusOr<std::string> {
-         workload_.Storm(kStorm);
+         workload_.Invoke(&sim::Workload::Storm, kStorm);
          return std::string("admin requests for 3s");
        }},
   };
@@ -154,9 +154,9 @@ FailureKind Failures::Rule(const std::string& what, const std::string& rule,
 }
 
 absl::StatusOr<std::string> Failures::Do(const ChaosEvent& event) {
-  if (event.name == "expire") workload_.BeginExpiry();
+  if (event.name == "expire") workload_.Invoke(&sim::Workload::BeginExpiry);
   absl::StatusOr<std::string> done = DoChaosEvent(control_, event);
-  if (event.name == "expire") workload_.EndExpiry();
+  if (event.name == "expire") workload_.Invoke(&sim::Workload::EndExpiry);
   if (done.ok()) event_end_ = std::max(event_end_, clock_.Now() + event.timing.span());
   return done;
 }

@@ -14,6 +14,7 @@
 #include "base/posix/posix_file_system.h"
 #include "base/status_macros.h"
 #include "chaos/plan.h"
+#include "chaos/report.h"
 #include "chaos/runner/chaos_program.h"
 #include "chaos/scenarios.h"
 #include "chaos/service/input_pace.h"
@@ -68,10 +69,11 @@ absl::Status CheckRunOptions(const RunOptions& options) {
         "cluster of its own, so leave the option out");
   }
   const bool has_more = service.has_inputs() || !service.topics.empty() || !service.setup.empty() ||
-                        !options.report.accept.empty();
+                        service.no_results || !options.report.accept.empty();
   if (!judges_program && has_more) {
     return absl::InvalidArgumentError(
-        "--input, --topic, --setup and --accept need an application: give its command after --");
+        "--input, --topic, --setup, --no-results and --accept need an application: give its "
+        "command after --");
   }
   if (!(options.shrink_minutes >= 0 && options.shrink_minutes <= 24 * 60))
     return absl::InvalidArgumentError("--shrink-minutes: 0 to 1440 are expected");
@@ -87,18 +89,24 @@ absl::Status CheckRunOptions(const RunOptions& options) {
   return absl::OkStatus();
 }
 
+// Also gives the first finding that is not accepted the command that reproduces it.
+std::string WithReproduction(const std::string& text, const Reproduction& found) {
+  json verdict = ParseOwnJson(text);
+  verdict["reproduction"] = {
+      {"plan", found.steps}, {"minimal", found.is_minimal}, {"again", found.command}};
+  (*std::ranges::find_if(verdict["findings"], [](const json& one) {
+    return !one.contains("accepted");
+  }))["again"] = found.command;
+  return verdict.dump(2, ' ', false, json::error_handler_t::replace) + "\n";
+}
+
 // The verdict comes first, unless it is JSON, which includes the reproduction.
 int ReportPlanOutcome(const RunOptions& options, const std::vector<chaos::PlanStep>& plan,
                       PlanOutcome outcome) {
   const bool shrinks = chaos::Accept(options.report.accepted, &outcome.verdict) > 0 &&
                        !options.attach && options.shrink_minutes > 0;
-  if (shrinks && options.output == "json") {
-    const Reproduction found = FindReproduction(options, plan, outcome);
-    json verdict = ParseOwnJson(outcome.verdict);
-    verdict["reproduction"] = {
-        {"plan", found.steps}, {"minimal", found.is_minimal}, {"again", found.command}};
-    outcome.verdict = verdict.dump(2, ' ', false, json::error_handler_t::replace) + "\n";
-  }
+  if (shrinks && options.output == "json")
+    outcome.verdict = WithReproduction(outcome.verdict, FindReproduction(options, plan, outcome));
   const int code = ShowVerdict(outcome.verdict, options.output, options.report);
   const std::string unproven = chaos::CoverageIn(outcome.verdict).unproven;
   if (code == kExitDone && !unproven.empty() && options.output != "json")
@@ -109,14 +117,18 @@ int ReportPlanOutcome(const RunOptions& options, const std::vector<chaos::PlanSt
   PrintLine(Printable(found.summary));
   for (const std::string& step : found.steps) PrintLine("  step     " + Printable(step));
   if (!found.command.empty()) PrintLine("  again    " + found.command);
-  return code;
+  const absl::Status written = options.report.Write(
+      chaos::ReportOfVerdict(WithReproduction(outcome.verdict, found), options.report.subject));
+  return written.ok() ? code : ReportError("no report written", written);
 }
 
 // Returns the exit code if the run cannot begin.
 std::optional<int> PrepareInputs(const RunOptions& options,
                                  const std::vector<chaos::PlanStep>& plan) {
   // Steps take about a minute beside the pauses and the waits between them.
-  const auto waits = std::ranges::count(plan, chaos::PlanStep::Kind::kWait, &chaos::PlanStep::kind);
+  const auto waits = std::ranges::count_if(plan, [](const chaos::PlanStep& step) {
+    return step.kind == chaos::PlanStep::Kind::kWait || step.holds();
+  });
   const auto seconds = static_cast<int64_t>(options.minutes * 60) + 60 +
                        waits * (chaos::WorkTime::kLongestWait / std::chrono::seconds(1));
   const int64_t usual = Millis(1000 * seconds) / chaos::InputPace::kUsualPause;
@@ -240,11 +252,12 @@ void RegisterChaosRun(Command chaos) {
       "With --secure, librdkafka.properties and kafka-python.json are next to "
       "$QUORATE_COMMAND_CONFIG.\n"
       "The application is restarted when it exits. Inputs need an application.\n"
-      "Exit code: 0 nothing found, 4 findings, 5 no client connected, or the run could not be "
-      "checked.\n"
+      "Exit code: 0 nothing found, 4 findings, 5 no client connected, the results of a consumer "
+      "were not "
+      "compared, or the run could not be checked.\n"
       "Examples:\n"
-      "  quorate chaos run -- ./my-application --kafka {bootstrap}\n"
-      "  quorate chaos run --input orders --results invoices --report chaos.html -- ./billing\n"
+      "  quorate chaos run --input orders --results invoices -- ./billing --kafka {bootstrap}\n"
+      "  quorate chaos run --config chaos.toml --report chaos.html\n"
       "  quorate chaos run --scenario rolling-restart --input orders --results invoices -- "
       "./billing\n"
       "  quorate chaos run --replay /var/lib/kafka --from -2h --print-plan\n"

@@ -278,12 +278,11 @@ void CompleteCoverage(const chaos::Tally& tally, chaos::Coverage* coverage) {
 
 int ReportSweep(const SweepOptions& options, const chaos::Sweep& sweep) {
   if (options.output == "json") {
-    Print(SweepJson(sweep));
+    Print(options.report.WithOrigin(SweepJson(sweep)));
   } else {
     for (const std::string& line : SweepLines(sweep)) PrintLine(line);
   }
-  const absl::Status written =
-      options.report.Write([&] { return SweepPage(sweep); }, [&] { return SweepJunit(sweep); });
+  const absl::Status written = options.report.Write(ReportOfSweep(sweep));
   if (!written.ok()) return ReportError("no report written", written);
   const chaos::TestOutcome outcome = OutcomeOfSweep(sweep);
   if (outcome == chaos::TestOutcome::kFailed) return kExitProblemsFound;
@@ -337,6 +336,7 @@ int RunSweep(SweepOptions options) {
     sweep.alike = script.alike;
   }
   sweep.was_interrupted = !*whole;
+  sweep.needs_results = !service.no_results;
   return ReportSweep(options, sweep);
 }
 
@@ -368,8 +368,9 @@ void RegisterChaosSweep(Command chaos) {
   });
   sweep.Footer(
       std::string(kServiceHelp) +
-      "Exit code: 0 nothing found, 4 findings, 5 nothing was tried, or not all could be checked,\n"
-      "1 an error, such as a failed --setup, 2 invalid usage.\n"
+      "Exit code: 0 nothing found, 4 findings, 5 nothing was tried, or not all could be checked, "
+      "such\n"
+      "as the results of a consumer, 1 an error, such as a failed --setup, 2 invalid usage.\n"
       "Examples:\n"
       "  quorate chaos sweep --input orders --results invoices -- ./billing\n"
       "  quorate chaos sweep --input orders \\\n"

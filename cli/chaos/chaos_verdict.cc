@@ -17,9 +17,13 @@
 #include "chaos/results/result_line.h"
 #include "chaos/verdict_json.h"
 #include "cli/terminal/output.h"
+#include "cli/terminal/program.h"
 #include "cli/terminal/terminal.h"
 #include "cli/terminal/text.h"
 #include "cli/terminal/text_file.h"
+#include "cli/terminal/version.h"
+#include "history/moment.h"
+#include "security/login/hide_secrets.h"
 
 namespace quorate {
 namespace {
@@ -30,6 +34,10 @@ constexpr int kVerdictTimeoutMs = 900'000;  // all logs are read back
 
 void PrintFinding(const json& finding, const char* kind) {
   PrintLine(absl::StrFormat("%s: %s", kind, Printable(finding.value("text", ""))));
+  if (finding.contains("fault")) {
+    PrintLine(absl::StrFormat("  fault    %d: %s", finding.value("fault", 0),
+                              Printable(finding.value("fault_title", ""))));
+  }
   const std::string accepted = finding.value("accepted", "");
   if (!accepted.empty()) {
     PrintLine("  accepted " + Printable(accepted));
@@ -59,6 +67,12 @@ void ExplainStopped(const std::string& failure, std::string* verdict) {
   *verdict = parsed.dump(2, ' ', false, json::error_handler_t::replace) + "\n";
 }
 
+std::string CommandOfProcess() {
+  std::string command = "quorate";
+  for (const std::string& word : ProcessArguments()) command += " " + ShellWord(HideSecrets(word));
+  return command;
+}
+
 }  // namespace
 
 void SayRefusals(const ChaosControl& control) {
@@ -77,13 +91,7 @@ void AddReportOptions(Command command, ReportOptions* options) {
 absl::Status ReportOptions::Check() {
   // An unwritable file shows now, and a command that ends without a verdict leaves a valid one.
   const std::string none = "There is no verdict; see the output of the command.";
-  Q_RETURN_IF_ERROR(
-      Write([&] { return "<!doctype html><title>quorate chaos</title><p>" + none + "</p>\n"; },
-            [&] {
-              return R"(<testsuite name="quorate chaos" tests="1" errors="1">)"
-                     R"(<testcase name="verdict"><error>)" +
-                     none + "</error></testcase></testsuite>\n";
-            }));
+  Q_RETURN_IF_ERROR(Write({.subject = subject, .result_line = none, .undecided = {none}}));
   if (accept.empty()) return absl::OkStatus();
   Q_ASSIGN_OR_RETURN(const std::vector<std::string> lines, ReadLines(accept));
   absl::StatusOr<std::vector<chaos::AcceptedFinding>> parsed = chaos::ParseAccepted(lines);
@@ -95,11 +103,20 @@ absl::Status ReportOptions::Check() {
   return absl::OkStatus();
 }
 
-absl::Status ReportOptions::Write(absl::FunctionRef<std::string()> page,
-                                  absl::FunctionRef<std::string()> xml) const {
+absl::Status ReportOptions::Write(chaos::TestReport report) const {
+  report.origin =
+      absl::StrFormat("Begun at %s, with version %s", TimeText(began), std::string(kVersion));
+  report.command = CommandOfProcess();
   PosixFileSystem files;
-  if (!html.empty()) Q_RETURN_IF_ERROR(files.WriteFileAtomically(html, page()));
-  return junit.empty() ? absl::OkStatus() : files.WriteFileAtomically(junit, xml());
+  if (!html.empty()) Q_RETURN_IF_ERROR(files.WriteFileAtomically(html, HtmlOf(report)));
+  return junit.empty() || report.is_growing ? absl::OkStatus()
+                                            : files.WriteFileAtomically(junit, JunitOf(report));
+}
+
+std::string ReportOptions::WithOrigin(const std::string& text) const {
+  json all = ParseOwnJson(text);
+  all.update({{"version", kVersion}, {"date", TimeText(began)}, {"command", CommandOfProcess()}});
+  return all.dump(2, ' ', false, json::error_handler_t::replace) + "\n";
 }
 
 absl::StatusOr<std::string> AskForVerdict(const ChaosControl& control, const std::string& works,
@@ -121,14 +138,12 @@ int ShowVerdict(std::string answer, const std::string& output, const ReportOptio
   chaos::Accept(options.accepted, &answer);
   const json verdict = ParseOwnJson(answer);
   if (output == "json") {
-    Print(answer);
+    Print(options.WithOrigin(answer));
   } else {
     PrintVerdict(verdict, chaos::CoverageIn(answer));
     SetLastLine(LastLineTo::kStdout, Printable(chaos::ResultLineOfVerdict(answer)));
   }
-  const absl::Status written =
-      options.Write([&] { return chaos::HtmlReport(answer, options.subject); },
-                    [&] { return chaos::JunitReport(answer, options.subject); });
+  const absl::Status written = options.Write(chaos::ReportOfVerdict(answer, options.subject));
   if (!written.ok()) return ReportError("no report written", written);
   const chaos::TestOutcome outcome = chaos::OutcomeOfVerdict(answer);
   if (outcome == chaos::TestOutcome::kFailed) return kExitProblemsFound;

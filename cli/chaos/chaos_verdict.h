@@ -5,10 +5,11 @@
 #include <string>
 #include <vector>
 
-#include "absl/functional/function_ref.h"
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
+#include "base/posix/posix_clock.h"
 #include "chaos/accepted.h"
+#include "chaos/results/test_report.h"
 #include "cli/chaos/chaos_options.h"
 #include "cli/terminal/command_line.h"
 
@@ -21,12 +22,15 @@ struct ReportOptions {
   std::string junit;
   std::string accept;
   std::vector<chaos::AcceptedFinding> accepted;
+  WallMillis began = PosixClock().WallNow();
 
   // Reads `accept`, and makes the files. ERRORS: as ReadLines, ParseAccepted, FileSystem.
   absl::Status Check();
-  // Writes the files that are wanted. ERRORS: as FileSystem.
-  absl::Status Write(absl::FunctionRef<std::string()> page,
-                     absl::FunctionRef<std::string()> xml) const;
+  // Writes the files that are wanted, with the version, the date and this process's command line.
+  // ERRORS: as FileSystem.
+  absl::Status Write(chaos::TestReport report) const;
+  // Returns the JSON object `text` with those three.
+  std::string WithOrigin(const std::string& text) const;
   bool wanted() const { return !html.empty() || !junit.empty() || !accept.empty(); }
 };
 

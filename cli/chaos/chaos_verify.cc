@@ -3,6 +3,7 @@
 #include <string>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/numbers.h"
 #include "absl/time/time.h"
 #include "cli/chaos/chaos_options.h"
 #include "cli/chaos/verify_options.h"
@@ -48,22 +49,57 @@ void AddWorkloadOptions(Command verify, VerifyOptions* options) {
       .ShowDefault();
 }
 
+// Options that are parsed after the command line.
+struct VerdictTexts {
+  std::string max_gap = "35s";
+  std::vector<std::string> removed_brokers;
+};
+
+void AddVerdictOptions(Command verify, VerifyOptions* options, VerdictTexts* texts) {
+  verify
+      .Add("--max-gap", &texts->max_gap,
+           "Fail if writes, reads, offset commits or transactions stall for longer")
+      .Check({"100ms to 24h",
+              [](const std::string& text) {
+                return ParseMaxGap(text) ? ""
+                                         : "a duration from 100ms to 24h is expected, such as 5s";
+              }})
+      .ShowDefault();
+  verify
+      .Add("--exclude", &options->excluded,
+           "Topics and groups that are not to be judged, with the wildcards * and ?; can be "
+           "repeated")
+      .SplitAt(',');
+  verify
+      .Add("--expect-change", &options->expected_changes,
+           "Config key that the maintenance changes, or acls, quotas, groups or records, with the "
+           "wildcards "
+           "* and ?; can be repeated")
+      .SplitAt(',');
+  verify
+      .Add("--expect-removal", &texts->removed_brokers,
+           "ID of a broker that leaves permanently; can be repeated")
+      .SplitAt(',')
+      .Check({"", [](const std::string& text) {
+                int32_t id = -1;
+                return absl::SimpleAtoi(text, &id) && id >= 0 ? "" : "a broker's ID is expected";
+              }});
+  verify.AddFlag("--leaders-only", &options->expected.moves_only_leaders,
+                 "The maintenance moves leaders, and stops no broker");
+}
+
 }  // namespace
 
 void RegisterChaosVerify(Command chaos) {
   auto options = std::make_shared<VerifyOptions>();
-  auto max_gap = std::make_shared<std::string>();
+  auto texts = std::make_shared<VerdictTexts>();
   Command verify = chaos.AddCommand(
       "verify", "Check what clients lose and how long they stall during a cluster's maintenance");
   Option minutes =
       verify.Add("--minutes", &options->minutes,
                  "Watch for so long, and at least while the command runs (default: until Ctrl-C)");
   AddWorkloadOptions(verify, options.get());
-  verify.Add("--max-gap", max_gap.get(), "Fail if writes or reads stall for longer, such as 5s")
-      .Check({"100ms to 24h", [](const std::string& text) {
-                return ParseMaxGap(text) ? ""
-                                         : "a duration from 100ms to 24h is expected, such as 5s";
-              }});
+  AddVerdictOptions(verify, options.get(), texts.get());
   verify.Add("--report", &options->report.html, "Write an HTML timeline to this file");
   verify.Add("--junit", &options->report.junit, "Write the verdict to this file as JUnit XML");
   verify.Add("--record", &options->record,
@@ -71,12 +107,14 @@ void RegisterChaosVerify(Command chaos) {
   AddClientOptions(verify, &options->cluster.client);
   AddControllerOption(verify, &options->cluster);
   verify.TakeRest(&options->command, "");
-  verify.OnRun([options, max_gap, minutes] {
+  verify.OnRun([options, texts, minutes] {
     if (minutes.given() && !(options->minutes > 0 && options->minutes <= kMaxVerifyMinutes)) {
       return ReportUsage("not started", absl::InvalidArgumentError(
                                             "--minutes: above 0 and up to 10080 are expected"));
     }
-    options->max_gap = ParseMaxGap(*max_gap);
+    options->expected.max_gap = ParseMaxGap(texts->max_gap).value_or(options->expected.max_gap);
+    for (const std::string& id : texts->removed_brokers)
+      options->expected.removed_brokers.push_back(std::stoi(id));
     options->report.subject = options->cluster.client.access.servers();
     return RunVerify(*options);
   });

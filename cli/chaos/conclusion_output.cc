@@ -60,8 +60,7 @@ void PrintDoubts(const verify::Observation& observation) {
 }
 
 absl::Status WriteReports(const ReportOptions& options, const verify::Conclusion& conclusion) {
-  return options.Write([&] { return verify::ConclusionHtml(conclusion, options.subject); },
-                       [&] { return verify::ConclusionJunit(conclusion, options.subject); });
+  return options.Write(verify::ReportOfConclusion(conclusion, options.subject));
 }
 
 int ExitCodeOf(chaos::TestOutcome outcome) {

@@ -106,7 +106,8 @@ absl::StatusOr<FaultSession::Result> FaultSession::Run() {
   Q_ASSIGN_OR_RETURN(const bool has_recovered, AwaitRecovery(failures));
   // The clients would wait in vain for a node that the program has left down, and blame the
   // cluster.
-  if (!has_recovered && HasProgramFailed()) return ResultOf(workload_->OutcomeSoFar());
+  if (!has_recovered && HasProgramFailed())
+    return ResultOf(workload_->Invoke(&sim::Workload::Outcome));
   Say("Reading back and checking all records");
   Q_ASSIGN_OR_RETURN(sim::WorkloadOutcome outcome, workload_->Finish());
   return ResultOf(std::move(outcome));
@@ -137,20 +138,18 @@ absl::Status FaultSession::StartWatcher() {
   Q_ASSIGN_OR_RETURN(const sim::WorkloadAccess access, DirectAccess(subject_.brokers.security()));
   Q_ASSIGN_OR_RETURN(std::vector<Endpoint> servers, ParseServers(subject_.brokers.servers()));
   sim::LiveLoop& live = watch_loop_.emplace("watcher", access);
-  const verify::ProbeGround& ground =
-      watch_ground_.emplace(verify::ProbeGround{live.loop(), live.network(), name_ + "-watcher"});
   verify::ClusterWatcher& watcher = watcher_.emplace(
-      ground, std::move(servers), std::vector{names_.records},
+      live.loop(), live.network(), name_ + "-watcher", std::move(servers),
+      std::vector{names_.records},
       sim::PartitionsOf({.name = names_.records, .partitions = sim::kRecordPartitions}));
-  live.waiter().Run([&] { watcher.Start(); });
-  const std::string silent =
-      live.waiter().Await([&] { return watcher.NotResponding(); }, kHealthTimeout);
-  live.waiter().Run([&] { watcher.Begin(); });
+  live.Run([&] { watcher.Start(); });
+  const std::string silent = live.Await([&] { return watcher.NotResponding(); }, kHealthTimeout);
+  live.Run([&] { watcher.Begin(); });
   return silent.empty() ? absl::OkStatus() : absl::UnavailableError(silent);
 }
 
 absl::Status FaultSession::Inject(const FailureKind& kind) {
-  if (kind.is_fault) workload_->OnFailure(kind.what);
+  if (kind.is_fault) workload_->Invoke(&sim::Workload::OnFailure, kind.what);
   const MonoTime begin = clock_.Now();
   const absl::StatusOr<std::string> done = kind.run();
   if (done.ok() && kind.is_fault) {
@@ -243,13 +242,10 @@ FaultSession::Result FaultSession::ResultOf(sim::WorkloadOutcome outcome) {
   std::erase_if(outcome.gaps, [](const auto& one) { return one.failures + one.gaps == 0; });
   verify::Observation seen;
   if (watch_loop_.has_value() && watcher_.has_value())
-    watch_loop_->waiter().Run([&] { watcher_->Describe(&seen); });
-  seen.least_gap = sim::GapMeter::kLeast;
-  for (const sim::GapMeter::Gap& gap : outcome.single_gaps) {
-    if (gap.begin >= seen.time.begin)
-      seen.gaps.push_back(
-          {verify::PartitionGap::Kind::kWrites, gap.partition, gap.begin, gap.length});
-  }
+    watch_loop_->Run([&] { watcher_->Describe(&seen); });
+  seen.least_gap = sim::kLeastGap;
+  seen.gaps = outcome.single_gaps;
+  std::erase_if(seen.gaps, [&seen](const auto& gap) { return gap.begin < seen.time.begin; });
   seen.faults = faults_;
   seen.figures = {static_cast<int64_t>(outcome.written), static_cast<int64_t>(outcome.read),
                   static_cast<int64_t>(outcome.commits),

@@ -68,7 +68,6 @@ class FaultSession {
   std::unique_ptr<sim::LiveWorkload> workload_;
   // It watches the brokers past the proxy.
   std::optional<sim::LiveLoop> watch_loop_;
-  std::optional<verify::ProbeGround> watch_ground_;
   std::optional<verify::ClusterWatcher> watcher_;
   MonoTime begin_;
   std::map<std::string, size_t> refused_;  // faults that did not come about, by kind

@@ -24,7 +24,7 @@ constexpr double kMinutesBeforeScenario = 0.2;
 std::vector<std::string> DefaultPlanFor(RunOptions* options) {
   std::vector<std::string> lines = chaos::DefaultPlan();
   for (const auto& [name, address] : options->service->options.Dependencies()) {
-    for (const char* const fault : {"disconnect", "lose", "outage 5s", "error 5s"})
+    for (const char* const fault : {"disconnect", "lose", "hang 35s", "outage 35s", "error 5s"})
       lines.push_back(absl::StrFormat("dependency %s %s", name, fault));
   }
   std::vector<std::string> left_out;

@@ -61,9 +61,10 @@ void WriteGrowingReport(const ChaosControl& control, const ReportOptions& report
   series.OnProgress([&control, &report, &series](const std::string& progress) {
     const absl::StatusOr<std::string> timeline = control.Ask("GET", "/v1/timeline");
     if (!timeline.ok()) return;
-    const std::string page = chaos::HtmlReportSoFar(
-        chaos::WithPlanCoverage(*timeline, TimedReports(series)), report.subject, progress);
-    IgnoreError(PosixFileSystem().WriteFileAtomically(report.html, page), "the last write says it");
+    IgnoreError(
+        report.Write(chaos::ReportSoFar(chaos::WithPlanCoverage(*timeline, TimedReports(series)),
+                                        report.subject, progress)),
+        "the last write says it");
   });
 }
 
@@ -144,7 +145,7 @@ class PlanRunner {
 
   int64_t faults_injected() const {
     return std::ranges::count_if(series_.reports(), [](const chaos::StepReport& step) {
-      return step.skipped.empty() && !step.is_wait;
+      return step.skipped.empty() && step.is_failure;
     });
   }
 
@@ -182,12 +183,34 @@ class PlanRunner {
     return work_->Send(work_->unaccepted() == 0 ? std::min<int64_t>(due, 1) : 0);
   }
 
+  // Adds the application's log to each finding, and doubts a verdict that lacks the results.
+  std::string Completed(const std::string& text, MonoTime judged_at) {
+    nlohmann::json verdict = ParseOwnJson(text);
+    const MonoTime begin = judged_at - Millis(verdict.value("duration_ms", int64_t{0}));
+    for (nlohmann::json& finding : verdict["findings"]) {
+      const int64_t at_ms = finding.value("at_ms", int64_t{0});  // 0: unknown
+      std::string log;
+      for (ChaosProgram& program : programs_)
+        log += program.LogAround(at_ms > 0 ? begin + Millis(at_ms) : judged_at, begin);
+      finding["log"] = log;
+    }
+    const chaos::Coverage coverage = chaos::CoverageIn(text);
+    // With --verify-command, an excused violation has left the results unchecked.
+    if (coverage.consumes && !coverage.covers_results && !service_.no_results) {
+      verdict.emplace("not_judged", service_.verify_command.empty()
+                                        ? chaos::kResultsNotCompared
+                                        : "the invariant cannot hold after an offset reset");
+    }
+    return verdict.dump(2, ' ', false, nlohmann::json::error_handler_t::replace) + "\n";
+  }
+
   // `shortfall`: see InputPace.
   absl::StatusOr<PlanOutcome> Conclude(const std::string& shortfall) {
     PlanOutcome outcome;
     std::optional<absl::StatusOr<std::string>> early;
     if (service_.serves_results()) early = VerdictOn(control_, work_, "");
     std::vector<chaos::StepReport> steps = TimedReports(series_);
+    MonoTime judged_at = clock_.Now();
     std::string failure;
     for (ChaosProgram& program : programs_) {
       program.End();
@@ -201,7 +224,7 @@ class PlanRunner {
     }
     Q_ASSIGN_OR_RETURN(const std::string verdict,
                        early ? *early : VerdictOn(control_, work_, failure));
-    if (!early) steps = TimedReports(series_);
+    if (!early) std::tie(steps, judged_at) = std::pair(TimedReports(series_), clock_.Now());
     constexpr int kCrashLoop = 3;
     if (work_ != nullptr && !service_.has_results() && service_.verify_command.empty() &&
         series_.late_crashes() >= kCrashLoop && ParseOwnJson(verdict)["findings"].empty()) {
@@ -210,7 +233,8 @@ class PlanRunner {
           "its inputs";
       return outcome;
     }
-    outcome.verdict = chaos::WithPlanCoverage(verdict, steps, shortfall, options_.left_out);
+    outcome.verdict =
+        Completed(chaos::WithPlanCoverage(verdict, steps, shortfall, options_.left_out), judged_at);
     for (const MonoTime at : series_.step_times())
       outcome.steps_ago_ms.push_back((clock_.Now() - at) / Millis(1));
     if (!deadline_) SayRefusals(control_);

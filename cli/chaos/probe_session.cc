@@ -48,7 +48,7 @@ absl::StatusOr<std::vector<Endpoint>> ParseServers(const std::string& list) {
 
 ProbeSession::ProbeSession(const verify::ProbeOptions& options, const sim::WorkloadAccess& access)
     : live_("verify", access) {
-  live_.waiter().Run([&] { probe_.emplace(live_.loop(), live_.network(), options).Start(); });
+  live_.Run([&] { probe_.emplace(live_.loop(), live_.network(), options).Start(); });
 }
 
 absl::Status ProbeSession::Start() {
@@ -57,14 +57,14 @@ absl::Status ProbeSession::Start() {
     pending = probe_->PendingStart();
     return pending.is_refused || StopRequests() > 0 ? "" : pending.text;
   };
-  live_.waiter().Await(is_waiting, kProbeStartTimeout);
+  live_.Await(is_waiting, kProbeStartTimeout);
   if (StopRequests() > 0) return absl::CancelledError("interrupted");
   if (!pending.text.empty() && !pending.is_optional)
     return absl::FailedPreconditionError(pending.text);
-  live_.waiter().Await([] { return "warm-up"; }, kProbeWarmUp);
+  live_.Await([] { return "warm-up"; }, kProbeWarmUp);
   if (StopRequests() > 0) return absl::CancelledError("interrupted");
   std::vector<std::string> skipped;
-  live_.waiter().Run([&] {
+  live_.Run([&] {
     probe_->Begin();
     skipped = probe_->not_checked();
   });
@@ -75,7 +75,7 @@ absl::Status ProbeSession::Start() {
 void ProbeSession::ShowProgress(const char* stage) {
   std::vector<std::string> lines;
   std::string status;
-  live_.waiter().Run([&] {
+  live_.Run([&] {
     const verify::ClusterTimeline& timeline = probe_->cluster().timeline();
     const verify::TimeBase& time = probe_->cluster().time();
     for (; shown_events_ < timeline.events().size(); ++shown_events_) {
@@ -97,7 +97,7 @@ void ProbeSession::ShowProgress(const char* stage) {
                         chaos::MinutesText(time.ElapsedMs(now)), stage,
                         std::ranges::count_if(timeline.brokers(), is_up), timeline.brokers().size(),
                         probe_->figures().written, Counted(probe_->gaps().count(), "gap"),
-                        verify::SecondsText(probe_->gaps().Longest(now)));
+                        verify::SecondsText(probe_->gaps().Longest(now).length));
   });
   // Not on the loop, because a terminal can block.
   for (const std::string& line : lines) SayOnStderr("verify | " + Printable(line));
@@ -107,14 +107,20 @@ void ProbeSession::ShowProgress(const char* stage) {
 void ProbeSession::Watch(absl::FunctionRef<bool()> is_over) {
   while (!is_over()) {
     ShowProgress("watching");
-    live_.waiter().Await([] { return "pause"; }, kProgressPause);
+    live_.Await([] { return "pause"; }, kProgressPause);
   }
+}
+
+bool ProbeSession::AreBack(const std::vector<int32_t>& removed) {
+  std::set<int32_t> missing = live_.Run([&] { return probe_->NotBack(); });
+  for (const int32_t id : removed) missing.erase(id);
+  return missing.empty();
 }
 
 verify::Observation ProbeSession::Finish() {
   SayOnStderr("Reading everything back");
   const int requests = StopRequests();
-  live_.waiter().Run([&] { probe_->BeginAudit(); });
+  live_.Run([&] { probe_->BeginAudit(); });
   int64_t progress = -1;
   MonoTime deadline;
   const auto pending = [&] {
@@ -123,26 +129,22 @@ verify::Observation ProbeSession::Finish() {
     const verify::Probe::Pending left = probe_->PendingAudit();
     return left.is_refused ? "" : left.text;
   };
-  while (!live_.waiter().Await(pending, kProgressPause).empty() && clock_.Now() < deadline &&
+  while (!live_.Await(pending, kProgressPause).empty() && clock_.Now() < deadline &&
          StopRequests() <= std::max(requests, 1)) {
     ShowProgress("reading back");
   }
   ShowProgress("done");
   status_.Clear();
-  verify::Observation observation;
-  live_.waiter().Run([&] { observation = probe_->Finish(); });
-  return observation;
+  return live_.Run([&] { return probe_->Finish(); });
 }
 
 std::vector<std::string> ProbeSession::Groups() {
-  std::vector<std::string> groups;
-  live_.waiter().Run([&] { groups = probe_->Groups(); });
-  return groups;
+  return live_.Run([&] { return probe_->Groups(); });
 }
 
 std::vector<Endpoint> ProbeSession::Brokers() {
   std::vector<Endpoint> brokers;
-  live_.waiter().Run([&] {
+  live_.Run([&] {
     for (const auto& [id, broker] : probe_->cluster().timeline().brokers()) {
       if (broker.is_listed && !broker.failure) brokers.push_back(broker.address);
     }

@@ -38,6 +38,8 @@ class ProbeSession {
   absl::Status Start();
   // Prints the brokers' events until `is_over` returns true.
   void Watch(absl::FunctionRef<bool()> is_over);
+  // Whether all brokers but the `removed` ones respond, and have rejoined their ISRs.
+  bool AreBack(const std::vector<int32_t>& removed);
   // Reads everything back, until that makes no progress or a further stop is requested.
   verify::Observation Finish();
 

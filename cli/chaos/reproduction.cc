@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "absl/strings/str_format.h"
+#include "absl/strings/str_join.h"
 #include "base/json_parse.h"
 #include "base/posix/posix_clock.h"
 #include "base/printable.h"
@@ -61,13 +62,30 @@ size_t SuspectOf(const json& finding, const std::vector<chaos::PlanStep>& plan,
   return std::max<size_t>(begun, 1) - 1;
 }
 
+// "fault 5 of 22", or "faults 5, 17, 18 of 22", as the run has numbered them.
+std::string FaultNumbersOf(const std::vector<chaos::PlanUnit>& units,
+                           const std::vector<size_t>& kept) {
+  std::vector<int> numbers;
+  int number = 0;
+  for (size_t unit = 0; unit < units.size(); ++unit) {
+    for (const chaos::PlanStep& step : units[unit]) {
+      number += step.is_fault() ? 1 : 0;
+      if (step.is_fault() && std::ranges::count(kept, unit) > 0) numbers.push_back(number);
+    }
+  }
+  if (numbers.empty()) return "no fault";
+  return absl::StrFormat("fault%s %s of %d", numbers.size() > 1 ? "s" : "",
+                         absl::StrJoin(numbers, ", "), number);
+}
+
 // By default there is time to run the long faults a few times, and to wait for a stall after each.
 Micros ShrinkTime(const RunOptions& options, const std::vector<chaos::PlanStep>& plan,
                   const chaos::PlanUnit& suspect) {
   constexpr Micros kStallWait = std::chrono::seconds(90);
   constexpr int kRuns = 3;
   const auto time = Micros(static_cast<int64_t>(options.shrink_minutes * 60e6));
-  if (options.has_shrink_minutes || suspect.front().scenario.empty()) return time;
+  if (options.has_shrink_minutes || (suspect.front().scenario.empty() && !suspect.front().holds()))
+    return time;
   return time +
          kRuns * (chaos::OwnTimeOf(options.has_default_plan() ? suspect : plan) + kStallWait);
 }
@@ -90,9 +108,8 @@ Reproduction FindReproduction(const RunOptions& options, const std::vector<chaos
   };
   std::string ended;
   const auto shows = [&](const std::vector<size_t>& kept) -> std::optional<bool> {
-    SayOnStderr(
-        absl::StrFormat("Shrinking the plan: a run with %d of its %d faults (Ctrl-C ends this)",
-                        kept.size(), units.size()));
+    SayOnStderr("Shrinking the plan: a run with " + FaultNumbersOf(units, kept) +
+                " (Ctrl-C ends this)");
     const auto again =
         RunPlan(WithFewerSteps(options, kept.size(), units.size()), steps_of(kept), deadline);
     ended = again.ok() ? again->not_judged : std::string(again.status().message());
@@ -104,8 +121,7 @@ Reproduction FindReproduction(const RunOptions& options, const std::vector<chaos
   found.is_minimal = shrunk.is_minimal;
   found.summary = found.steps.empty()
                       ? "The first finding also occurs without any fault"
-                      : absl::StrFormat("The first finding is reproduced by %d of %s",
-                                        shrunk.steps.size(), Counted(std::ssize(units), "fault"));
+                      : "The first finding is reproduced by " + FaultNumbersOf(units, shrunk.steps);
   if (!ended.empty()) found.summary += " (fewer may suffice: " + ended + ")";
   if (!found.steps.empty())
     found.command =

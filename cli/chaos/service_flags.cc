@@ -75,6 +75,8 @@ void AddResultOptions(Command command, chaos::ServiceOptions* options) {
                    "its standard input");
   command.AddFlag("--allow-duplicates", &options->allow_duplicates,
                   "Report duplicate results as notes instead of findings");
+  command.AddFlag("--no-results", &options->no_results,
+                  "Let an application that consumes pass although its results are not compared");
   command
       .Add("--stall-timeout", &options->stall_timeout,
            "Seconds that a slow application may need for a result, if the usual wait is too short")

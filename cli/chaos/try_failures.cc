@@ -154,6 +154,10 @@ absl::StatusOr<std::string> CompleteFailure(TrySession& session, const chaos::Sc
     const MonoTime end = session.director().progress().struck_at + chaos::kOutageTime;
     Q_RETURN_IF_ERROR(session.Feed(3 * kSomeInputs));
     Q_RETURN_IF_ERROR(session.WaitAtMost(end - session.Now(), [] { return false; }));
+  } else if (aim.mishap == kLongDelay) {
+    Q_RETURN_IF_ERROR(session.Feed(3 * kSomeInputs));
+    Q_RETURN_IF_ERROR(session.WaitAtMost(chaos::kLongDelayTime, [] { return false; }));
+    Q_RETURN_IF_ERROR(KillApplication(session));
   } else if (aim.mishap == kDelayKill || aim.mishap == kSlowPartition) {
     const auto commits = session.ForEachInput("commit");
     Q_RETURN_IF_ERROR(

@@ -2,11 +2,10 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <vector>
 
-#include "base/clock.h"
+#include "chaos/verify/conclusion.h"
 #include "cli/chaos/chaos_verdict.h"
 #include "cli/shared/metadata_source.h"
 
@@ -22,7 +21,9 @@ struct VerifyOptions {
   std::string prefix = "quorate-verify";
   std::string acks = "all";
   int rate = 50;
-  std::optional<Micros> max_gap;
+  verify::Maintenance expected;
+  std::vector<std::string> excluded;
+  std::vector<std::string> expected_changes;
   std::string record;
   ReportOptions report;
 };

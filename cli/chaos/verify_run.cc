@@ -18,6 +18,7 @@
 #include "chaos/verify/probe_topics.h"
 #include "chaos/verify/recorded_plan.h"
 #include "chaos/verify/verify_json.h"
+#include "cli/chaos/cluster_changes.h"
 #include "cli/chaos/conclusion_output.h"
 #include "cli/chaos/maintenance_command.h"
 #include "cli/chaos/probe_session.h"
@@ -31,6 +32,8 @@ namespace {
 
 // The last broker's return may still move leaders.
 constexpr Micros kAfterCommand = std::chrono::seconds(2);
+// A command need not wait for the last broker that it has started.
+constexpr Micros kReturnTimeout = std::chrono::seconds(30);
 // Ctrl-C has also reached the command, which usually ends at once.
 constexpr Micros kCommandGrace = std::chrono::seconds(3);
 constexpr size_t kMostGapRows = 100;
@@ -68,9 +71,10 @@ class VerifyRun {
     place.client.access = reachable_;
     if (StopRequests() < 2) AddMetadataOffsets(place, &*observation);
     const verify::Conclusion conclusion =
-        verify::ConcludeMaintenance(*std::move(observation), options_.max_gap);
-    const verify::Violations& violations = conclusion.observation.violations;
-    keeps_evidence_ = violations.total() > violations.CountOf(verify::Violation::Kind::kLongGap);
+        verify::ConcludeMaintenance(*std::move(observation), options_.expected);
+    keeps_evidence_ = std::ranges::any_of(
+        conclusion.observation.violations.kept(),
+        [](const auto& one) { return one.kind < verify::Violation::Kind::kLongGap; });
     if (!keeps_evidence_) CleanUp();
     return Report(conclusion);
   }
@@ -98,9 +102,16 @@ class VerifyRun {
                                .transaction_partitions = {},
                                .acks = static_cast<int16_t>(options_.acks == "1" ? 1 : -1),
                                .rate = options_.rate,
-                               .max_gap = options_.max_gap};
+                               .max_gap = options_.expected.max_gap,
+                               .excluded = options_.excluded};
     Q_ASSIGN_OR_RETURN(BlockingBrokers brokers, ConnectBrokers(client_));
     Q_ASSIGN_OR_RETURN(probe.bootstrap, ParseServers(client_.access.servers()));
+    for (const int32_t id : options_.expected.removed_brokers) {
+      if (!brokers.brokers().contains(id))
+        return absl::InvalidArgumentError(
+            absl::StrFormat("--expect-removal: broker %d is not up", id));
+    }
+    Q_RETURN_IF_ERROR(changes_.Begin(brokers));
     const absl::Status prepared =
         verify::PrepareTopics(brokers, {name_, options_.like, options_.topic}, &topics_);
     if (kafka::CarriedError(prepared) == kafka::KafkaError::kTopicAuthorizationFailed &&
@@ -109,6 +120,7 @@ class VerifyRun {
           "quorate help chaos verify   # --prefix chooses other names, --topic an existing topic";
     }
     Q_RETURN_IF_ERROR(prepared);
+    probe.is_kafka = brokers.is_kafka();
     probe.partitions = topics_.partitions;
     probe.transaction_partitions = topics_.transaction_partitions;
     SayOnStderr(Printable(absl::StrFormat("Testing %s with the topic %s: %s, acks=%s",
@@ -137,6 +149,18 @@ class VerifyRun {
       reachable_ = client_.access.At(ListOf(up) + "," + client_.access.servers());
     if (!observation.ok()) return observation;
     std::ranges::copy(topics_.not_checked, std::back_inserter(observation->not_checked));
+    if (StopRequests() < 2) {
+      changes_.Judge(reachable_, &*observation);
+    } else {
+      observation->undecided.emplace_back("it was interrupted before it had compared the cluster");
+    }
+    if (topics_.may_hide_topics)
+      observation->not_checked.emplace_back("any topics that this user may not describe");
+    if (!options_.excluded.empty())
+      observation->not_checked.push_back("the topics and groups " +
+                                         absl::StrJoin(options_.excluded, ", "));
+    observation->not_checked.emplace_back(
+        "your applications, which may use other listeners, users and settings than this test");
     if (!command_.has_value()) return observation;
     if (!has_command_ended_) {
       observation->undecided.push_back(
@@ -160,15 +184,22 @@ class VerifyRun {
       SayOnStderr("Running " + Printable(ShellWord(options_.command.front())));
       Q_RETURN_IF_ERROR(command_->Start(/*keeps_stdout=*/!client_.json()));
       session.Watch([&] { return command_->Poll() || is_stopped(); });
+      // It may handle Ctrl-C, and exit with 0 halfway.
+      has_command_ended_ = !is_stopped();
       const MonoTime grace = clock_.Now() + kCommandGrace;
       session.Watch([&] { return command_->Poll() || clock_.Now() >= grace; });
-      has_command_ended_ = command_->Poll();
       const bool goes_on = options_.minutes > 0 && command_->exit_code() == 0;
       end = std::max(goes_on ? end : MonoTime(), clock_.Now() + kAfterCommand);
     } else {
       SayOnStderr("Start the maintenance now. Ctrl-C ends the test and prints the verdict.");
     }
     session.Watch([&] { return is_stopped() || clock_.Now() >= end; });
+    const auto is_over = [&] {
+      return is_stopped() || session.AreBack(options_.expected.removed_brokers);
+    };
+    if (!is_over()) SayOnStderr("Waiting up to 30 s for all brokers to be back and in sync");
+    end = clock_.Now() + kReturnTimeout;
+    session.Watch([&] { return is_over() || clock_.Now() >= end; });
     return absl::OkStatus();
   }
 
@@ -210,6 +241,8 @@ class VerifyRun {
     if (!violation.group.empty())
       return Suggest(client_, Suggestion("group describe {group}", violation.group));
     if (partition.topic.empty()) return "";
+    if (violation.kind > verify::Violation::Kind::kLongGap)
+      return Suggest(client_, Suggestion("topic describe {topic}", partition.topic));
     // The log may now end before the offset of a lost record.
     const Suggestion read("consume {topic} --partition {n} --from-beginning --exit-at-end",
                           partition.topic, partition.index);
@@ -233,10 +266,11 @@ class VerifyRun {
         PrintLine("  check    " + check);
     }
     if (violations.size() > kMostViolationLines) PrintLine("--report and -o json list more.");
+    if (!seen.outages.empty()) PrintLine("--exclude names the topics that may have outages.");
     std::vector<std::string> counts;
     for (const verify::Violation::Kind kind : seen.checked)
       counts.push_back(
-          absl::StrFormat("%d %s", seen.violations.CountOf(kind), verify::KindText(kind)));
+          absl::StrFormat("%d %s", seen.violations.CountOf(kind), verify::WordsFor(kind).counted));
     if (!counts.empty()) PrintLine("checked: " + absl::StrJoin(counts, ", "));
     for (const std::string& note : conclusion.Notes()) PrintLine("note: " + note);
     for (const std::string& line : Leftovers()) PrintLine(line);
@@ -245,7 +279,8 @@ class VerifyRun {
   }
 
   void PrintAsJson(const verify::Conclusion& conclusion) const {
-    nlohmann::json all = ParseOwnJson(verify::ConclusionJson(conclusion));
+    nlohmann::json all =
+        ParseOwnJson(options_.report.WithOrigin(verify::ConclusionJson(conclusion)));
     const std::vector<verify::Violation>& violations = conclusion.observation.violations.kept();
     for (size_t i = 0; i < violations.size(); ++i) {
       const std::string check = CheckFor(violations[i]);
@@ -279,6 +314,7 @@ class VerifyRun {
   const std::string name_;
   std::optional<MaintenanceCommand> command_;
   bool has_command_ended_ = false;  // while it was watched
+  ClusterChanges changes_{options_};
   verify::ProbeTopics topics_;
   std::vector<std::string> groups_;
   ClusterAccess reachable_ = client_.access;  // The bootstrap servers may have left.

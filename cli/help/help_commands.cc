@@ -38,7 +38,7 @@ void ArrangeFirstPage(CommandLine* line) {
       "  quorate cluster init prod --node 1=kafka-1 --node 2=kafka-2 --node 3=kafka-3\n"
       "Prove that a cluster, or your application, survives failures:\n"
       "  quorate chaos run\n"
-      "  quorate chaos run -- ./my-application\n"
+      "  quorate chaos run --input orders --results invoices -- ./billing\n"
       "Inspect the metadata log, to see who changed what and why:\n"
       "  quorate metadata log\n"
       "  quorate metadata blame orders");

@@ -8,6 +8,7 @@
 
 #include "absl/strings/str_format.h"
 #include "admin/nodes.h"
+#include "base/posix/child_process.h"
 #include "base/posix/own_binary.h"
 #include "base/posix/posix_clock.h"
 #include "base/posix/posix_file_system.h"
@@ -20,7 +21,6 @@
 #include "cli/shared/with_brokers.h"
 #include "cli/terminal/output.h"
 #include "cli/terminal/terminal.h"
-#include "cluster/child_process.h"
 #include "cluster/node_access.h"
 #include "cluster/quorum_client.h"
 #include "controller/balance.h"

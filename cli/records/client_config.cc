@@ -34,7 +34,7 @@ void NoteWithoutEffect(const std::string& source, const std::vector<std::string>
 bool IsJavaSecurity(const std::string& text) {
   return text.starts_with("sasl.jaas.config=") || text.starts_with("ssl.truststore.") ||
          text.starts_with("ssl.keystore.") || text.starts_with("ssl.enabled.protocols=") ||
-         text == "ssl.endpoint.identification.algorithm=" ||
+         text == "sasl.mechanism=AWS_MSK_IAM" || text == "ssl.endpoint.identification.algorithm=" ||
          IsOAuthClientKey(text.substr(0, text.find('=')));
 }
 

@@ -9,6 +9,16 @@
 #include "security/keys/openssl_exit.h"
 
 namespace quorate {
+namespace {
+
+std::vector<std::string>& ArgumentsOfMain() {
+  static auto* const kArguments = new std::vector<std::string>();
+  return *kArguments;
+}
+
+}  // namespace
+
+const std::vector<std::string>& ProcessArguments() { return ArgumentsOfMain(); }
 
 std::string FullVersion(const std::string& commit) {
   return std::string(kVersion) + " metadata level " + std::to_string(MetadataLevel()) +
@@ -18,7 +28,9 @@ std::string FullVersion(const std::string& commit) {
 void PrepareProcess(int argc, char** argv) {
   HoldStandardDescriptors(argv);
   KeepOpenSslDuringExit();
-  if (argc > 0) TakeOwnName(argv[0]);
+  if (argc == 0) return;
+  TakeOwnName(argv[0]);
+  ArgumentsOfMain().assign(argv + 1, argv + argc);
 }
 
 bool PrintsForEval(const std::vector<std::string>& words) {

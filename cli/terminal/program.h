@@ -18,6 +18,9 @@ std::string FullVersion(const std::string& commit);
 // REQUIRES: it is the first call of main, with main's arguments.
 void PrepareProcess(int argc, char** argv);
 
+// The arguments of main, without the first.
+const std::vector<std::string>& ProcessArguments();
+
 // Whether a failure of this command line has to print `false`: `eval "$(quorate cluster up)"` runs
 // what is printed, and nothing would succeed.
 bool PrintsForEval(const std::vector<std::string>& words);

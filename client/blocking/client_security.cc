@@ -13,6 +13,7 @@
 #include "base/posix/posix_clock.h"
 #include "base/posix/posix_file_system.h"
 #include "base/status_macros.h"
+#include "client/blocking/aws/msk_tokens.h"
 #include "client/blocking/oauth_tokens.h"
 #include "security/keys/key_store.h"
 #include "security/login/jaas.h"
@@ -27,8 +28,9 @@ constexpr std::array kProtocols = {"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_S
 constexpr char kDefaultMechanism[] = "GSSAPI";
 constexpr char kPemCertificate[] = "-----BEGIN CERTIFICATE-----";
 
-constexpr std::array<std::string_view, 26> kKeys = {
+constexpr std::array<std::string_view, 27> kKeys = {
     "security.protocol",
+    "sasl.client.callback.handler.class",
     "sasl.jaas.config",
     "sasl.kerberos.service.name",
     "sasl.mechanism",
@@ -238,7 +240,13 @@ absl::Status Reading::ReadLogin(ClientSecurity* security) const {
   security->password = Value({"sasl.password"});
   Q_ASSIGN_OR_RETURN(const std::vector<JaasModule> modules, Modules());
   SaslOptions& sasl = security->sasl;
-  if (security->mechanism == kOAuthBearer) {
+  if (UsesMskIam(settings_)) {
+    const auto tokens =
+        MskTokensOf(modules.empty() ? JaasModule() : modules.front(), AwsOfProcess());
+    if (!tokens.ok()) return Wrong("sasl.jaas.config", tokens.status());
+    security->mechanism = kOAuthBearer;
+    sasl.bearer_tokens = *tokens;
+  } else if (security->mechanism == kOAuthBearer) {
     static const auto* const kClock = new PosixClock();
     JaasModule module = FindJaasModule(modules, "OAuthBearerLoginModule");
     Q_RETURN_IF_ERROR(ReadIssuerTrust(&module));
@@ -317,7 +325,8 @@ std::vector<std::string> OverriddenIn(const ClientSettings& settings) {
   if (settings.values.contains("security.protocol") &&
       settings.Value({"security.protocol"}).empty())
     sentences.emplace_back("security.protocol is empty, so TLS and SASL settings are ignored");
-  if (settings.Value({"sasl.mechanism", "sasl.mechanisms"}) != kOAuthBearer) {
+  if (settings.Value({"sasl.mechanism", "sasl.mechanisms"}) != kOAuthBearer &&
+      !UsesMskIam(settings)) {
     for (const auto& [key, value] : settings.values) {
       if (!value.empty() && IsOAuthClientKey(key))
         sentences.push_back(key + " has no effect without sasl.mechanism=OAUTHBEARER");

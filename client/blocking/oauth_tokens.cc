@@ -38,7 +38,7 @@ class EndpointTokens final : public BearerTokenSource {
   EndpointTokens(IssuerRequest request, SaslExtensions extensions, const Clock* clock)
       : request_(std::move(request)), extensions_(std::move(extensions)), clock_(clock) {}
 
-  absl::StatusOr<BearerToken> Get() override {
+  absl::StatusOr<BearerToken> Get(const std::string& /*brokers*/) override {
     const MutexLock lock(&mu_);
     const WallMillis now = clock_->WallNow();
     if (now < renewal_ms_) return token_;

@@ -23,7 +23,7 @@ class OAuthTokensTest : public ::testing::Test, public Clock {
   MonoTime Now() const override { return {}; }
   WallMillis WallNow() const override { return now_ms; }
   auto Source() { return BearerTokensOf(settings, module, this); }
-  std::string Failure() { return Source().value()->Get().status().ToString(); }
+  std::string Failure() { return Source().value()->Get("").status().ToString(); }
 
   WallMillis now_ms = 1;
   std::atomic<int> status = 200;
@@ -48,17 +48,17 @@ class OAuthTokensTest : public ::testing::Test, public Clock {
 
 TEST_F(OAuthTokensTest, RenewsAtHalfTimeAndKeepsAValidTokenDuringAnOutage) {
   const auto tokens = Source().value();
-  EXPECT_EQ(tokens->Get()->extensions, (SaslExtensions{{"zone", "1"}}));
+  EXPECT_EQ(tokens->Get("")->extensions, (SaslExtensions{{"zone", "1"}}));
   EXPECT_EQ(issuer.Asked().at(0), "POST /token grant_type=client_credentials&scope=a%20b");
   now_ms += 49'999;
-  EXPECT_EQ(tokens->Get()->value, "t1");
+  EXPECT_EQ(tokens->Get("")->value, "t1");
   now_ms += 1;
-  EXPECT_EQ(tokens->Get()->value, "t2");
+  EXPECT_EQ(tokens->Get("")->value, "t2");
   status = 503;
   now_ms += 99'999;
-  EXPECT_EQ(tokens->Get()->value, "t2");
+  EXPECT_EQ(tokens->Get("")->value, "t2");
   now_ms += 1;
-  EXPECT_FALSE(tokens->Get().ok());
+  EXPECT_FALSE(tokens->Get("").ok());
 }
 
 TEST_F(OAuthTokensTest, ReportsABadResponseWithoutItsText) {
@@ -83,7 +83,7 @@ TEST_F(OAuthTokensTest, ReadsAFileEachTime) {
   const auto tokens = Source().value();
   for (const std::string token : {"one", "two"}) {
     ASSERT_TRUE(PosixFileSystem().WriteFileAtomically(path, token + "\n").ok());
-    EXPECT_EQ(tokens->Get()->value, token);
+    EXPECT_EQ(tokens->Get("")->value, token);
   }
 }
 

@@ -27,7 +27,8 @@ absl::Status PrepareMechanism(const ClientSecurity& security,
   }
   const std::string mechanism = given.Value({"sasl.mechanisms", "sasl.mechanism"});
   if (mechanism == kOAuthBearer) {
-    if (options.bearer_tokens != nullptr) return options.bearer_tokens->Get().status();
+    if (options.bearer_tokens != nullptr)
+      return options.bearer_tokens->Get(given.Value({"bootstrap.servers"})).status();
     if (properties->contains("enable.sasl.oauthbearer.unsecure.jwt")) return absl::OkStatus();
     return absl::UnauthenticatedError(kNoTokenEndpointMessage);
   }
@@ -50,7 +51,7 @@ absl::Status PrepareSasl(const ClientSecurity& security,
 }
 
 void RefreshBearerToken(rd_kafka_s* client, BearerTokenSource& tokens) {
-  const absl::StatusOr<BearerToken> token = tokens.Get();
+  const absl::StatusOr<BearerToken> token = tokens.Get(/*brokers=*/"");  // PrepareSasl was first.
   if (!token.ok()) {
     rd_kafka_oauthbearer_set_token_failure(client, std::string(token.status().message()).c_str());
     return;

@@ -99,6 +99,8 @@ export interface SweepOptions {
   stallTimeout?: number;
   /** A second result of an input is no finding. */
   allowDuplicates?: boolean;
+  /** A consumer may pass although its results are not compared with its inputs. */
+  noResults?: boolean;
   /** Also sends unusual inputs, such as a tombstone. */
   poison?: boolean;
   /** The number of inputs at which failures are injected. */

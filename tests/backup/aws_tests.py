@@ -172,7 +172,7 @@ def test_a_credential_process_that_fails_shows_only_its_error(site):
     aws = Aws(site, None)
     aws.use("process")
     for command, text in (("echo hidden; echo log in first >&2; exit 3", "exited with 3"),
-                          ("echo hidden", "expected JSON"), ("sleep 60", "within --timeout")):
+                          ("echo hidden", "expected JSON"), ("sleep 60", "has not ended within")):
         (site.directory / "config").write_text(f"[profile backup]\ncredential_process = {command}")
         assert text in site.run("backup", "list", "s3://backups/a", "--timeout", "1s", code=1)
     assert "log in first" in site.output and "hidden" not in site.output

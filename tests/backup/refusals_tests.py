@@ -165,7 +165,7 @@ def test_s3(site):
     wrong = secrets.token_hex(16)
     refuses(site, "create the bucket", *create, "s3://missing/x")
     refuses(site, "check the credentials", *create, site.target, AWS_SECRET_ACCESS_KEY=wrong)
-    refuses(site, "no S3 credentials", *create, site.target, AWS_ACCESS_KEY_ID="")
+    refuses(site, "no AWS credentials", *create, site.target, AWS_ACCESS_KEY_ID="")
     assert minio.curl("-T", minio.ca_file, f"{minio.url}/backups/held/lock")
     refuses(site, "is locked", *create, "s3://backups/held")
     keys.touch()

@@ -16,6 +16,7 @@ from harness.toolchains import Java, Python
 # A try that shows the bug, the kind of its finding, and a part of the finding's text or advice.
 EXAMPLES = {
     "filter": ("write large-orders:2, reject", "unprocessed", "check the delivery result"),
+    "flush-timeout": ("write invoices:1, long-delay", "unprocessed", "once the results are"),
     "aggregator": ("commit orders:1, kill", "unprocessed", "only once the results are delivered"),
     "outbox": ("write events:1, kill-before", "unprocessed", "accepted input 1"),
     "http-ingest": ("write clicks:1, delay-kill", "unprocessed", "accepted input 1"),
@@ -79,7 +80,7 @@ def test_whole_sweep_of_the_fix(tmp_path, name):
 
 @pytest.mark.slow
 @each_variant
-@pytest.mark.parametrize("name", ["filter", "postgresql"])
+@pytest.mark.parametrize("name", ["filter", "flush-timeout", "postgresql", "streams-count"])
 def test_whole_run(tmp_path, name, is_fixed):
     with prepared(name, is_fixed, tmp_path) as chaos:
         check_verdict(name, is_fixed, chaos("run", "--shrink-minutes", "0"))

@@ -5,6 +5,7 @@ With -s, it prints the gaps.
 import contextlib
 import datetime
 import pathlib
+import random
 import re
 import shutil
 import signal
@@ -18,6 +19,7 @@ from confluent_kafka import Consumer, Producer, TopicPartition
 
 from harness import kafka_wire
 from harness.command import BINARY
+from harness.kafka import Client
 from harness.kafka_peer import KafkaCluster
 from harness.maintenance import (
     PATIENCE,
@@ -217,6 +219,50 @@ def test_a_healthy_cluster_is_never_accused(version, round_trip, loops, runs, sh
             assert run.code == (0 if version == "quorate" else 5), run.report["inconclusive"]
 
 
+@contextlib.contextmanager
+def churn(cluster):
+    """Creates, reassigns and deletes topics. A change may fail while a broker is away."""
+    stopping, names, done = threading.Event(), [], []
+
+    def change():
+        while not stopping.wait(0.3):
+            address = random.choice(cluster.addresses)
+            with contextlib.suppress(kafka_wire.WireError, OSError):
+                names.append(f"churn-{time.time_ns()}")
+                kafka_wire.create_topic(address, names[-1], 2, 3, {"min.insync.replicas": 1})
+                with Client(address, 15) as client:
+                    moved = client.call("AlterPartitionReassignments", 0, {
+                        "TimeoutMs": 10_000, "Topics": [{"Name": names[-1], "Partitions": [
+                            {"PartitionIndex": 0, "Replicas": random.sample([1, 2, 3], 2)}]}]})
+                while len(names) > 3:
+                    kafka_wire.delete_topic(address, names.pop(0))
+                    done.extend(one["ErrorCode"] for topic in moved["Responses"]
+                                for one in topic["Partitions"])
+
+    thread = threading.Thread(target=change)
+    thread.start()
+    try:
+        yield
+    finally:
+        stopping.set()
+        thread.join()
+    assert 0 in done
+
+
+@pytest.mark.parametrize("version", ["quorate", KAFKAS[-1]])
+def test_twenty_rolling_restarts_pass_also_while_topics_change(version, short):
+    with three_nodes(version) as cluster:
+        kafka_wire.create_topic(cluster.addresses[0], "orders", 12, 3,
+                                [("min.insync.replicas", "2")])
+        await_in_sync(cluster, "orders")
+        for number in range(2 if short else 20):
+            with (Verified(cluster.bootstrap) as run,
+                  churn(cluster) if number % 2 else contextlib.nullcontext()):
+                restart_each(cluster, run.topic)
+            print(version, number, run.report["verdict"], run.report["longest_gap_ms"])
+            run.check_passed()
+
+
 def test_memory_stays_flat_over_ten_million_records(short):
     records, rate = (1_000_000 if short else 10_000_000), 100_000
 
@@ -231,7 +277,7 @@ def test_memory_stays_flat_over_ten_million_records(short):
 
     with QuorateCluster(BINARY, 1) as cluster:
         (node,) = cluster.nodes
-        with Verified(cluster.bootstrap, "--rate", rate) as run:
+        with Verified(cluster.bootstrap, "--rate", rate, "--exclude", "*") as run:
             await_records(records // 10)
             early = peak_kb()
             await_records(records)
@@ -244,5 +290,5 @@ def test_memory_stays_flat_over_ten_million_records(short):
                     late = peak_kb()
                     time.sleep(0.05)
     print(f"{run.report['records_written']} records: {early} kB at a tenth, {late} kB at the end")
-    run.check_passed()
+    run.check_passed(not_checked=["the topics and groups *"])
     assert run.report["records_written"] >= 0.95 * records and late - early < 10_000

@@ -27,7 +27,8 @@ def scenarios_in(plan):
 
 
 def test_only_explicit_minutes_trim_the_default_plan():
-    assert scenarios_in(plan_of()) == ["short-rolling-restart", "new-address", "outage"]
+    assert scenarios_in(plan_of()) == ["short-rolling-restart", "new-address", "rejected-writes",
+                                       "outage"]
     assert plan_of("--minutes", "10") == plan_of()
     assert scenarios_in(plan_of("--minutes", "3")) == ["short-rolling-restart", "new-address"]
     assert scenarios_in(plan_of("--minutes", "2")) == []

@@ -142,7 +142,7 @@ def test_chaos_run_judges_work(fixture):
     check((directory / "watched").exists(), "the page did not grow")
     check("(fault 1 of 1, 0:1" in (directory / "said").read_text(), "no word of how far it is")
     junit = (directory / "junit.xml").read_text()
-    check('tests="6" failures="0"' in junit, junit)
+    check('tests="12" failures="0" errors="0" skipped="6"' in junit, junit)
 
 
 def leader_of(run, options=""):

@@ -11,7 +11,7 @@ import pytest
 
 from harness.command import BINARY, quorate
 from harness.fixture import create, produce_lines
-from harness.maintenance import Verified, await_in_sync, restart_each, stop_node
+from harness.maintenance import Verified, await_in_sync, partitions_of, restart_each, stop_node
 from harness.ports import free_ports
 from harness.quorate_peer import QuorateCluster
 from harness.relay import KAFKA_2_3, TRANSACTION_KEYS, RelayedCluster
@@ -37,9 +37,9 @@ def test_a_rolling_restart_passes_and_leaves_reports_but_no_topics(tmp_path):
         create(cluster.nodes[0], "orders", "--replication-factor", "3", "-c",
                "min.insync.replicas=3", "-c", "retention.ms=1000")
         with Verified(cluster.bootstrap, "--like", "orders", "--report", page, "--junit", junit,
-                      "--record", plan) as run:
+                      "--record", plan, "--exclude", "ord*") as run:
             restart_each(cluster, run.topic)
-        run.check_passed()
+        run.check_passed(not_checked=["the topics and groups ord*"])
         assert "replication factor 3, min.insync.replicas=3," in run.said
         # With all three replicas needed, each restart stops all writes.
         gaps = [gap for gap in run.gaps(at_least_ms=400) if 0 in gap["partitions"]]
@@ -58,9 +58,66 @@ def test_a_rolling_restart_passes_and_leaves_reports_but_no_topics(tmp_path):
         assert "quorate-verify" not in listed(cluster.bootstrap, "group")
     assert all(f"Broker {number}</span>" in page.read_text() for number in (1, 2, 3))
     suite = ElementTree.parse(junit).getroot()
-    assert (suite.get("tests"), suite.get("failures"), suite.get("errors")) == ("6", "0", "0")
+    assert (suite.get("tests"), suite.get("failures"), suite.get("errors")) == ("13", "0", "0")
     assert plan.read_text().count(" --for ") == 3
     assert quorate("chaos", "run", "--plan", plan, "--print-plan")[0] == 0
+
+
+def test_the_outages_of_other_topics_fail_and_a_removal_must_be_announced():
+    with QuorateCluster(BINARY, 3) as cluster:
+        first, _, third = cluster.nodes
+        create(first, "alone", "--replica-assignment", "1,3")
+        create(first, "strict", "--replica-assignment", "1:3", "-c", "min.insync.replicas=2")
+        create(first, "safe", "--replication-factor", "3", "-c", "min.insync.replicas=2")
+        await_in_sync(cluster, "safe")
+        with (Verified(cluster.bootstrap, "--expect-removal", "3") as run,
+              Verified(cluster.bootstrap, "--expect-removal", "3", "--exclude",
+                       "alone,s*,__*,q*") as known,
+              Verified(cluster.bootstrap, "--exclude", "*") as unannounced):
+            stop_node(third)
+            eventually(lambda: partitions_of(first, "alone")[1][0] < 0, "alone-1 has a leader")
+            unannounced.await_line("broker 3 is no longer in the metadata")
+            unannounced.process.stdin.close()
+            unannounced.process.stdin = None
+            unannounced.await_line("Waiting up to 30 s")
+            unannounced.process.send_signal(signal.SIGINT)
+    outages = {(one["kind"], one["topic"], *one["partitions"]) for one in run.report["outages"]}
+    assert outages == {("offline", "alone", 1), ("under-min-isr", "strict", 0)}, run.report
+    *others, removal = run.report["violations"]
+    assert all("broker 3 was away" in one["text"] for one in others)
+    assert removal["kind"] == "under-replicated", removal
+    assert (run.code, known.code, unannounced.code) == (4, 0, 5), known.report["inconclusive"]
+    assert "--expect-removal 3" in unannounced.report["inconclusive"][0]
+
+
+def test_losses_in_other_topics_fail_and_a_changed_setting_must_be_announced():
+    with QuorateCluster(BINARY, 3) as cluster:
+        def do(*arguments):
+            code, _, err = quorate(*arguments, "--bootstrap-server", cluster.bootstrap)
+            assert code == 0, err
+
+        for topic in ("trimmed", "rewound", "deleted"):
+            create(cluster.nodes[0], topic, "--replication-factor", "3")
+            produce_lines(cluster.nodes[0], topic, list("abcde"))
+        for topic in ("trimmed", "rewound"):
+            do("group", "reset", "billing", "--topic", topic, "--to-offset", "2", "--yes")
+        known = ("--exclude", "trimmed,rewound")
+        with (Verified(cluster.bootstrap) as run,
+              Verified(cluster.bootstrap, *known) as unannounced,
+              Verified(cluster.bootstrap, *known, "--expect-change", "quotas,ret*") as announced):
+            do("topic", "trim", "trimmed", "--before", "4", "--yes")
+            do("group", "reset", "billing", "--topic", "rewound", "--to-earliest", "--yes")
+            do("topic", "delete", "deleted", "--yes")
+            do("config", "set", "--topic", "__consumer_offsets", "retention.ms=1000000")
+            do("quota", "set", "--client-id", "app", "producer_byte_rate=1000")
+            restart_each(cluster, run.topic)
+    assert [one["text"] for one in run.report["violations"]] == [
+        "the offset of group billing in rewound-0 went from 2 back to 0",
+        "trimmed-0 lost 2 records that group billing had not read"]
+    assert (run.code, unannounced.code, announced.code) == (4, 5, 0), announced.report
+    assert [text.split("--expect-change ")[1].split()[0]
+            for text in unannounced.report["inconclusive"]] == ["quotas", "retention.ms"]
+    assert "the topic deleted was deleted with 5 records" in str(announced.report["not_checked"])
 
 
 def test_a_loss_is_named_with_a_command_that_shows_it(fixture):
@@ -94,7 +151,7 @@ def test_a_loss_is_named_with_a_command_that_shows_it(fixture):
 @pytest.mark.parametrize("suffix", ["", "-transactions"])
 def test_a_topic_that_is_deleted_and_created_again_is_no_loss(fixture, suffix):
     node = fixture.node().start()
-    with Verified(node.address, "--max-gap", "10s") as run:
+    with Verified(node.address, "--max-gap", "10s", "--exclude", "*") as run:
         topic = run.topic + suffix
         done = quorate("topic", "delete", topic, "--yes", "--bootstrap-server", node.address)
         assert done[0] == 0, done
@@ -131,7 +188,7 @@ def test_a_broker_without_a_test_partition_proves_nothing(fixture):
     create(first, "test")
     second = fixture.node("2", node_id=2, controller=first).start()
     eventually(lambda: first.live_brokers() == {1, 2}, "the broker does not join")
-    with Verified(first.address, "--topic", "test") as run:
+    with Verified(first.address, "--topic", "test", "--exclude", "*") as run:
         second.stop()
         eventually(lambda: first.live_brokers() == {1}, "the broker does not leave")
         second.start()
@@ -146,6 +203,7 @@ def test_the_command_does_not_run_if_the_test_cannot(fixture, tmp_path):
     command = ("--", "touch", tmp_path / "ran")
     for arguments, reason in ((("--topic", "orders", *command), "needs an empty topic"),
                               (("--like", "absent", *command), "--like absent"),
+                              (("--expect-removal", "99", *command), "broker 99 is not up"),
                               (("--report", "/absent/page", *command), "/absent"),
                               (("--", "./absent.sh"), "there is no command")):
         code, _, err = verify(node, *arguments)
@@ -184,7 +242,7 @@ def test_ctrl_c_gives_a_verdict_and_a_long_gap_fails(fixture):
 
 def test_it_leaves_the_command_running_and_admits_its_own_stall(fixture):
     node = fixture.node().start()
-    with Verified(node.address) as run:
+    with Verified(node.address, "--exclude", "*") as run:
         run.process.send_signal(signal.SIGSTOP)
         node.stop()
         node.start()
@@ -209,9 +267,10 @@ def test_it_speaks_the_versions_of_an_old_broker(has_transactions):
         assert [relay.too_new for relay in cluster.relays.values()] == [set()] * 3
         assert "quorate-verify" not in listed(cluster.addresses[0], "topic")
     if has_transactions:
-        run.check_passed()
+        assert (run.code, run.report["transactions_committed"] > 0) == (0, True), run.report
+        assert "could not be read: quotas" in run.report["not_checked"][0]
     else:
-        skipped = [text.split(",")[0] for text in run.report["not_checked"]]
+        skipped = [text.split(",")[0] for text in run.report["not_checked"][:2]]
         assert (run.code, skipped) == (0, ["transactions", "idempotent retries"])
 
 
@@ -231,7 +290,8 @@ def test_a_user_with_few_acls_tests_what_they_allow(way, tmp_path):
             with Verified(*access[1:], "--topic", f"{way}-test", "--prefix", way) as run:
                 cluster.restart()
             assert run.code == 0 and run.report["offsets_committed"] > 0, run.report["inconclusive"]
-            (skipped,) = run.report["not_checked"]
+            skipped, *_, hidden, _ = run.report["not_checked"]
+            assert hidden == "any topics that this user may not describe"
             assert "TRANSACTIONAL_ID_AUTHORIZATION_FAILED" in skipped
 
 

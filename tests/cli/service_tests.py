@@ -38,7 +38,7 @@ def test_records_keep_their_keys_headers_and_bytes(fixture):
     sweep = (f"sweep {ONE_TRY} --input orders=sample --input-format records --results out %s "
              "--match 'jq -r .headers[0].value' -- sh service")
     check("lines 1 and 2 have the same id" in chaos(fixture, sweep % "", 2, **files), "keys")
-    check("1 survived" in chaos(fixture, sweep % "--input-id header:id", 0), "headers")
+    check("1 without a finding" in chaos(fixture, sweep % "--input-id header:id", 0), "headers")
 
 
 def test_an_invariant_finds_an_input_that_counts_twice(fixture):
@@ -56,7 +56,7 @@ def test_a_failed_input_command_is_repeated_and_its_acceptance_is_a_point(fixtur
              f"{PRODUCE} --property parse.key=true")
     said = chaos(fixture, f"sweep --inputs 2 --only 'accept input:2' --input-command '{feed}' "
                           "--results out -- sh relay {folder}", 0, relay=relay)
-    check("1 survived" in said, said)
+    check("1 without a finding" in said, said)
 
 
 def test_a_run_is_inconclusive_if_its_inputs_cannot_cover_the_plan(fixture):

@@ -28,7 +28,7 @@ def test_a_duplicate_in_a_store_is_a_finding_unless_it_is_allowed(fixture):
 
 
 def test_a_sweep_without_results_claims_no_survival(fixture):
-    said = sweep(fixture, f"{KILL} -- {SINK}", 0)
+    said = sweep(fixture, f"{KILL} --no-results -- {SINK}", 0)
     check("surviv" not in said and "--results-command" in said, said)
 
 
@@ -55,7 +55,8 @@ def test_a_zombie_is_skipped_if_a_second_instance_cannot_start(fixture):
 def test_an_unusual_input_must_not_cost_its_neighbours(fixture):
     only = f"--poison --only 'input empty-value' {ROWS}"
     said = sweep(fixture, f"{only} -- {SINK}", 0)
-    check("1 survived" in said and "not checked: unusual inputs do no harm (1 of 5" in said, said)
+    check("1 without a finding" in said
+          and "not checked: unusual inputs do no harm (1 of 5" in said, said)
     lossy = f"""sh -c '{CONSUME} | sed -u "/^$/,+1d" >>"$0/rows"' {{folder}}"""
     said = sweep(fixture, f"{only} -- {lossy}", 4)
     check("Data loss" in said and "catch errors for each record" in said, said)
@@ -76,7 +77,7 @@ def test_chaos_run_shrinks_its_plan_to_a_command_that_shows_the_finding(fixture)
 
 
 def test_chaos_run_takes_inputs_without_results(fixture):
-    said = shell(fixture, '"$quorate" chaos run --nodes 1 --minutes 0.05 --poison '
+    said = shell(fixture, '"$quorate" chaos run --nodes 1 --minutes 0.05 --poison --no-results '
                           f"--step 'input backlog' --input orders -- {SINK}")
     check("keeps fetching" in said and "not checked: each input" in said, said)
     check("not checked: unusual inputs" in said, said)

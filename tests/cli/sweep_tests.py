@@ -42,7 +42,8 @@ def test_sweep_finds_what_a_lost_answer_does_to_a_writer(fixture):
     folder = pathlib.Path(fixture.directory)
     check((folder / "page.html").read_text().count('class="sq ') == 7, "a square for each")
     tests = ET.parse(folder / "tests.xml").getroot()
-    check([test.get("name") for test in tests if len(test)] == ["write payments#1, lose"], "JUnit")
+    check([test.get("name") for test in tests if test.find("failure") is not None]
+          == ["write payments#1, lose"], "JUnit")
     (folder / "meant").write_text("doubled topic=payments: its readers take a record once\n")
     check("1 accepted" in sweep(fixture, f"--accept meant -- {WRITER % 'false'}", 0), "accepted")
     check(running(fixture) == [] and data_left(fixture) == [], "something is left")
@@ -99,5 +100,5 @@ def test_sweep_ends_with_what_is_known(fixture):
                 break
         os.kill(process.pid, signal.SIGINT)
         out = process.communicate(timeout=60)[0]
-    check(process.returncode == 130 and " survived" in out and " left out" in out, out)
+    check(process.returncode == 130 and "a finding" in out and " left out" in out, out)
     check(running(fixture) == [] and data_left(fixture) == [], "something is left")

@@ -6,9 +6,12 @@ import time
 
 from harness import kafka_wire
 from harness.command import BINARY
+from harness.kafka import Client
 from harness.wait import check, eventually
 
 PATIENCE = 240  # seconds
+
+APPLICATIONS = "your applications, which may use other listeners, users and settings than this test"
 
 
 class Verified:
@@ -22,12 +25,15 @@ class Verified:
     def __enter__(self):
         self.process = subprocess.Popen(self.argv, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                                         stderr=subprocess.PIPE, text=True)
-        while not self.said.endswith("maintenance begins\n"):
-            line = self.process.stderr.readline()
-            assert line, f"it ended before the command: {self.said}"
-            self.said += line
+        self.await_line("maintenance begins")
         self.topic = self.said.split("with the topic ")[1].split(":")[0]
         return self
+
+    def await_line(self, text):
+        while text not in self.said:
+            line = self.process.stderr.readline()
+            assert line, f"it ended before '{text}': {self.said}"
+            self.said += line
 
     def __exit__(self, error, *_):
         if error:
@@ -40,9 +46,11 @@ class Verified:
         return [gap for gap in self.report["gaps"]
                 if gap["kind"] == kind and gap["duration_ms"] >= at_least_ms]
 
-    def check_passed(self):
+    def check_passed(self, not_checked=()):
         summary = {key: self.report[key] for key in ("violations", "inconclusive", "not_checked")}
-        assert (self.code, summary) == (0, dict.fromkeys(summary, [])), (summary, self.said)
+        expected = {"violations": [], "inconclusive": [],
+                    "not_checked": [*not_checked, APPLICATIONS]}
+        assert (self.code, summary) == (0, expected), (summary, self.said)
         assert self.report["kept_topics"] == []
 
 
@@ -64,6 +72,16 @@ def await_in_sync(cluster, topic, replicas=3):
     eventually(is_in_sync, f"{topic} is not in sync", PATIENCE, pause=0.1)
 
 
+def is_all_in_sync(node):
+    try:
+        with Client(node.address, 5) as client:
+            topics = client.call("Metadata", 4, {"Topics": None})["Topics"]
+    except OSError:
+        return False
+    return all(len(one["IsrNodes"]) == len(one["ReplicaNodes"])
+               for topic in topics for one in topic["Partitions"])
+
+
 def stop_node(node, number=signal.SIGTERM):
     node.process.send_signal(number)
     node.process.wait(PATIENCE)
@@ -78,6 +96,8 @@ def restart_each(cluster, topic, number=signal.SIGTERM, down_seconds=0.5, calm_s
         time.sleep(down_seconds)  # the duration of the outage
         cluster.launch()
         await_in_sync(cluster, topic, len(cluster.nodes))
+        eventually(lambda n=node: is_all_in_sync(n), "a replica is not in sync", PATIENCE,
+                   pause=0.1)
         time.sleep(calm_seconds)
         times[node.node_id] = began, time.time()
     return times

@@ -12,8 +12,8 @@ from harness.quorate_peer import QuorateCluster
 API_VERSIONS, UNSUPPORTED_VERSION = 18, 35
 # The highest version of each API key in Apache Kafka 2.3.
 KAFKA_2_3 = {0: 7, 1: 11, 2: 5, 3: 8, 8: 7, 9: 5, 10: 2, 11: 5, 12: 3, 13: 2, 14: 3, 15: 3, 16: 2,
-             17: 1, 18: 2, 19: 3, 20: 3, 21: 1, 22: 1, 23: 3, 24: 1, 25: 1, 26: 1, 28: 2, 32: 2,
-             36: 1, 37: 1, 42: 1, 44: 0}
+             17: 1, 18: 2, 19: 3, 20: 3, 21: 1, 22: 1, 23: 3, 24: 1, 25: 1, 26: 1, 28: 2, 29: 1,
+             32: 2, 36: 1, 37: 1, 42: 1, 44: 0}
 TRANSACTION_KEYS = (22, 24, 25, 26, 28)
 
 
@@ -91,9 +91,9 @@ class Relay:
 class RelayedCluster(QuorateCluster):
     """Its brokers advertise their relays, which get `options`."""
 
-    def __init__(self, binary, nodes, **options):
+    def __init__(self, binary, nodes, relay=Relay, **options):
         super().__init__(binary, nodes)
-        self.relays = {node.node_id: Relay(node.port, **options) for node in self.nodes}
+        self.relays = {node.node_id: relay(node.port, **options) for node in self.nodes}
 
     @property
     def bootstrap(self):

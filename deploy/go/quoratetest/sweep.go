@@ -36,6 +36,7 @@ type SweepOptions struct {
 	Config          string  // a TOML file with options; the other fields take precedence
 	SchemaRegistry  bool    // serve a schema registry at $SCHEMA_REGISTRY_URL
 	InputSchema     string  // the schema file that encodes the JSON lines of the input file
+	NoResults       bool    // a consumer may pass although its results are not compared
 
 	Parts *SweepParts // a pointer, so that SweepOptions stays comparable
 }
@@ -114,6 +115,7 @@ func (o SweepOptions) arguments(application []string) []string {
 		add("--dependency", dependency)
 	}
 	add("--allow-duplicates", o.AllowDuplicates)
+	add("--no-results", o.NoResults)
 	add("--poison", o.Poison)
 	add("--schema-registry", o.SchemaRegistry)
 	if len(application) == 0 {

@@ -40,6 +40,7 @@ def sweep(
     config: str | os.PathLike[str] | None = None,
     schema_registry: bool = False,
     input_schema: str | os.PathLike[str] | None = None,
+    no_results: bool = False,
 ) -> str:
     """Injects failures at the requests of `application`, an argv list, and returns the report.
 
@@ -69,6 +70,8 @@ def sweep(
     for flag, entries in (("--service", services), ("--dependency", dependencies)):
         for name, value in (entries or {}).items():
             options += [flag, f"{name}={value}"]
+    if no_results:
+        options.append("--no-results")
     if allow_duplicates:
         options.append("--allow-duplicates")
     if poison:

@@ -86,7 +86,7 @@ func sweepsServices(t *testing.T) {
 		},
 		Match: "cat", VerifyCommand: "true", Inputs: 1, Only: "first read orders:1, refuse",
 	})
-	for _, part := range []string{"1 survived", "the invariant of --verify-command", "--dependency db"} {
+	for _, part := range []string{"1 without a finding", "the invariant of --verify-command", "--dependency db"} {
 		if !strings.Contains(report, part) {
 			t.Errorf("%q is not in %q", part, report)
 		}

@@ -56,7 +56,7 @@ test('sweeps services', async (t) => {
     input: 'orders', stallTimeout: 20, verifyCommand: 'true',
     inputs: 1, only: 'first read orders:1, refuse', signal: t.signal,
   });
-  assert.match(report, /the invariant of --verify-command.*--dependency db.*1 survived/s);
+  assert.match(report, /the invariant of --verify-command.*--dependency db.*1 without a finding/s);
 });
 
 test('passes every option', async (t) => {

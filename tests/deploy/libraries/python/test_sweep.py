@@ -47,7 +47,7 @@ def test_sweeps_services(tmp_path: Path) -> None:
         services={"first": relay("orders", "middle"), "second": relay("middle", "out")},
         dependencies={"db": "127.0.0.1:{port:db}"}, input_format="base64", input_id="cat",
         match="cat", verify_command="true", inputs=1, only="first read orders:1, refuse")
-    for part in ("1 survived", "the invariant of --verify-command", "--dependency db"):
+    for part in ("1 without a finding", "the invariant of --verify-command", "--dependency db"):
         assert part in report
 
 

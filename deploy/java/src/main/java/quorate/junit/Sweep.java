@@ -130,6 +130,11 @@ public final class Sweep {
     return with("--allow-duplicates");
   }
 
+  /** Lets a consumer pass although its results are not compared with its inputs. */
+  public Sweep noResults() {
+    return with("--no-results");
+  }
+
   /** Also sends unusual inputs, such as a tombstone. */
   public Sweep poison() {
     return with("--poison");

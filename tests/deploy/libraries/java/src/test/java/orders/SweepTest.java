@@ -90,7 +90,7 @@ class SweepTest {
             .service("first", relay("orders", "middle")).service("second", relay("middle", "out"))
             .dependency("db", "127.0.0.1:{port:db}").input("orders").match("cat")
             .verifyCommand("true").inputs(1).only("first read orders:1, refuse").run();
-    assertContains("1 survived", report);
+    assertContains("1 without a finding", report);
     assertContains("the invariant of --verify-command", report);
     assertContains("--dependency db", report);
   }
