@@ -74,7 +74,7 @@ std::string RecordBatchBuilder::Build() {
   batch.reserve(kBatchHeaderBytes + payload.size());
   AppendBe64(&batch, options_.base_offset.value());
   // The length counts the bytes behind its own field.
-  AppendBe32(&batch, static_cast<int32_t>(kBatchHeaderBytes - 12 + payload.size()));
+  AppendBe32(&batch, static_cast<int32_t>(kBatchHeaderBytes - kBatchPrefixBytes + payload.size()));
   AppendBe32(&batch, options_.leader_epoch.value());
   batch.push_back(kBatchMagic);
   const size_t crc_at = batch.size();
