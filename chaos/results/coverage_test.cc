@@ -48,7 +48,7 @@ TEST(CoverageTest, AShareConsumerIsCheckedOnlyByItsResults) {
 TEST(CoverageTest, DuplicatesCountInAStoreOrWithTransactions) {
   Evidence evidence;
   Work work{kResultStore, true, {}, false, true};
-  EXPECT_THAT(CoverageOf(evidence, {work}).not_checked, testing::IsEmpty());
+  EXPECT_THAT(CoverageOf(evidence, {work}).checked, Names("two results"));
   work.results = "invoices";
   EXPECT_THAT(CoverageOf(evidence, {work}).not_checked, Names("needs transactions"));
   evidence.transactional_ids = {"billing"};

@@ -108,7 +108,11 @@ TEST_F(OutcomesTest, AFindingIsTriedOnceMoreAndStaysOne) {
             "  next     commit later\n"
             "  also at  commit orders:17, lose\n"
             "  again    quorate chaos sweep --only 'commit orders:17, kill' -- ./billing\n"
-            "FAILED: 1 injection point, 3 faults tried in 1 min 48 s: 1 survived, 2 failed");
+            "not checked: longer faults (longest delay 0 s, longest outage 0 s)\n"
+            "not checked: two faults at once, and those of several brokers (needs `quorate chaos "
+            "run`)\n"
+            "FAILED: 1 injection point, 3 faults tried in 1 min 48 s: 1 without a finding, 2 "
+            "failed; longest delay 0 s, longest outage 0 s");
   EXPECT_EQ(tally.tries()[1].failures, 2);
 }
 
